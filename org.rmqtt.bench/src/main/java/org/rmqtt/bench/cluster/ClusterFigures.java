@@ -21,8 +21,8 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "suback,counts,cross,subscribe,million,failover,ack",
-            description = "Parts: ${DEFAULT-VALUE}")
+            defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable",
+            description = "Parts: ${DEFAULT-VALUE}; durable is copies, reconnect and rolling")
     private List<String> only;
 
     @Option(names = "--rounds", defaultValue = "30", description = "suback: blocks of 100 of each kind in turn")
@@ -31,7 +31,10 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--warm-up", defaultValue = "30", description = "suback: blocks that do not count")
     private int warmUp;
 
-    @Option(names = "--repetitions", defaultValue = "5", description = "cross, subscribe and failover")
+    @Option(
+            names = "--repetitions",
+            defaultValue = "5",
+            description = "cross, subscribe, failover, copies and reconnect")
     private int repetitions;
 
     @Option(names = "--seconds", defaultValue = "5", description = "cross and subscribe: measured in each repetition")
@@ -96,7 +99,13 @@ public final class ClusterFigures implements Callable<Integer> {
         for (String part : only) {
             switch (part) {
                 case "subscribe" -> subscribe();
-                case "suback", "counts", "cross", "failover" -> plain(part);
+                case "suback", "counts", "cross", "failover", "reconnect", "rolling" -> plain(part);
+                case "copies" -> copies();
+                case "durable" -> {
+                    copies();
+                    plain("reconnect");
+                    plain("rolling");
+                }
                 case "million" -> {
                     try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "")) {
                         new MillionFigures(cluster, clients, each).run();
@@ -119,6 +128,8 @@ public final class ClusterFigures implements Callable<Integer> {
                 case "suback" -> new CommitFigures(cluster).times(rounds, warmUp);
                 case "counts" -> new CommitFigures(cluster).counts();
                 case "cross" -> new CrossFigures(cluster, seconds).run(settle, repetitions);
+                case "reconnect" -> DurableFigures.reconnect(cluster, repetitions);
+                case "rolling" -> DurableFigures.rolling(cluster);
                 default -> FailureFigures.failover(cluster, repetitions);
             }
         }
@@ -152,5 +163,12 @@ public final class ClusterFigures implements Callable<Integer> {
         say(
                 "subscribe: ratio median %.3f, from %.3f to %.3f",
                 FailureFigures.median(ratios), ratios.get(0), ratios.get(ratios.size() - 1));
+    }
+
+    private void copies() throws IOException, InterruptedException {
+        try (BenchCluster alone = BenchCluster.alone(jar, "2g", 0);
+                BenchCluster cluster = BenchCluster.start(jar, "2g", loops, "")) {
+            DurableFigures.copies(alone, cluster, repetitions);
+        }
     }
 }

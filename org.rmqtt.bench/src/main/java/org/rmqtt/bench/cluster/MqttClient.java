@@ -59,16 +59,22 @@ final class MqttClient implements AutoCloseable {
 
     /** CONNECT with a clean session, and its CONNACK. */
     void connect(String clientId) throws IOException {
+        connect(clientId, true);
+    }
+
+    /** CONNECT and its CONNACK; whether a session was there. */
+    boolean connect(String clientId, boolean isClean) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream data = new DataOutputStream(body);
         data.writeUTF("MQTT");
-        data.write(new byte[] {4, 2, 0, 0});
+        data.write(new byte[] {4, (byte) (isClean ? 2 : 0), 0, 0});
         data.writeUTF(clientId);
         send(0x10, body.toByteArray());
         Packet answer = read();
         if (answer.type() != 2 || answer.body()[1] != 0) {
             throw new IOException("CONNECT was refused");
         }
+        return answer.body()[0] == 1;
     }
 
     /** Sends SUBSCRIBE with QoS 1. */

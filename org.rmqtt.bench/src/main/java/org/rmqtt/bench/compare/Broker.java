@@ -35,10 +35,26 @@ record Broker(
 
     /** A running one. */
     final class Running implements AutoCloseable {
-        private final Process process;
-        private final double startSeconds;
+        private Process process;
+        private double startSeconds;
 
         private Running() throws IOException, InterruptedException {
+            launch();
+        }
+
+        /** Ends the process without a word, and starts another one with the same files. */
+        void killAndStart() throws IOException {
+            process.destroyForcibly();
+            process.onExit().join();
+            try {
+                launch();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException(e);
+            }
+        }
+
+        private void launch() throws IOException, InterruptedException {
             ProcessBuilder builder = new ProcessBuilder(command)
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(

@@ -38,7 +38,8 @@ final class Brokers {
             switch (name) {
                 case "rmqtt" -> brokers.add(rmqtt(port, true));
                 case "rmqtt-ram" -> brokers.add(rmqtt(port, false));
-                case "mosquitto" -> addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(port));
+                case "mosquitto", "mosquitto-disk" ->
+                    addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(name, port));
                 case "hivemq", "hivemq-disk" -> addIf(brokers, peers().resolve("lib"), peer(name, "HiveMqPeer", port));
                 case "mica" -> addIf(brokers, peers().resolve("lib"), peer(name, "MicaPeer", port));
                 case "relay" -> brokers.add(java(name, port, "org.rmqtt.bench.relay.Relay", ownClasses()));
@@ -88,8 +89,8 @@ final class Brokers {
         return new Broker(name, command, environment, port, folder, true);
     }
 
-    private Broker mosquitto(int port) throws IOException {
-        Path file = folder.resolve("mosquitto.conf");
+    private Broker mosquitto(String name, int port) throws IOException {
+        Path file = folder.resolve(name + ".conf");
         Files.writeString(
                 file,
                 """
@@ -98,10 +99,12 @@ final class Brokers {
                 max_queued_messages 0
                 max_inflight_messages 0
                 set_tcp_nodelay true
+                user %s
+                persistence %b
+                persistence_location %s/
                 """
-                        .formatted(port));
-        return new Broker(
-                "mosquitto", List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
+                        .formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder));
+        return new Broker(name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
     }
 
     private Path peers() {

@@ -11,6 +11,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.rmqtt.bench.load.Folders;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -25,11 +26,11 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "rmqtt,mosquitto,hivemq,mica,relay",
+            defaultValue = "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,mosquitto-disk,hivemq-disk",
             description = "Brokers: ${DEFAULT-VALUE}")
     private List<String> peers;
 
-    @Option(names = "--only", split = ",", description = "Workloads; without it, all")
+    @Option(names = "--only", split = ",", description = "Workloads, or their first words; without it, all")
     private List<String> only;
 
     @Option(names = "--rounds", defaultValue = "3", description = "How often each runs on each (${DEFAULT-VALUE})")
@@ -55,7 +56,9 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         Map<String, Workload> all = Workload.all();
-        List<String> names = only == null ? List.copyOf(all.keySet()) : only;
+        List<String> names = only == null
+                ? List.copyOf(all.keySet())
+                : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
         if (!all.keySet().containsAll(names)) {
             throw new IllegalArgumentException("workloads are " + String.join(", ", all.keySet()));
         }
@@ -69,6 +72,13 @@ public final class Compare implements Callable<Integer> {
         Folders.delete(folder);
         tables.forEach(FigureTable::print);
         return 0;
+    }
+
+    /** The workloads whose names begin with a word; else the word itself. */
+    private static Stream<String> family(Set<String> names, String word) {
+        List<String> found =
+                names.stream().filter(name -> name.startsWith(word + "-")).toList();
+        return found.isEmpty() ? Stream.of(word) : found.stream();
     }
 
     private FigureTable compare(Workload workload, List<Broker> brokers) throws IOException, InterruptedException {

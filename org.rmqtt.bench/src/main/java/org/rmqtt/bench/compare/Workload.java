@@ -10,7 +10,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.HdrHistogram.Histogram;
 import org.rmqtt.bench.load.ConnectLoad;
-import org.rmqtt.bench.load.DurableLoad;
 import org.rmqtt.bench.load.FilterLoad;
 import org.rmqtt.bench.load.LoadRun;
 import org.rmqtt.bench.load.LoadSettings;
@@ -32,7 +31,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int CROWD = 15_000;
     private static final int FILTERS = 200_000;
     private static final int RETAINED = 100_000;
-    private static final int PAIRS = 100;
+
     private static final int PAYLOAD = 64;
     private static final int LARGE = 10_000_000;
     private static final int BYSTANDER_RATE = 200;
@@ -57,7 +56,17 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         steady("pairs-1", REAL, Shape.PAIRS, 100, 1, 16),
                         steady("pairs-2", REAL, Shape.PAIRS, 100, 2, 16),
                         steady("fan-in", REAL, Shape.FAN_IN, 1000, 0, 4),
-                        new Workload("durable", false, KEEPING, Workload::durable),
+                        new Workload("durable-there", false, KEEPING.subList(0, 2), DurableWorkloads::there),
+                        new Workload("durable-away", false, KEEPING, DurableWorkloads::away),
+                        new Workload("durable-fan-out", false, KEEPING.subList(0, 2), DurableWorkloads::fanOut),
+                        new Workload("durable-latency", false, List.of("rmqtt"), DurableWorkloads::latency),
+                        new Workload("durable-drain", true, List.of("rmqtt"), DurableWorkloads::drain),
+                        new Workload("durable-start", true, List.of("rmqtt"), DurableWorkloads::start),
+                        new Workload(
+                                "durable-crash",
+                                true,
+                                List.of("rmqtt", "mosquitto-disk", "hivemq-disk"),
+                                DurableWorkloads::crash),
                         new Workload(
                                 "start",
                                 true,
@@ -105,19 +114,6 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                             shape, port, port, pids, connections, qos, payload, window, rate, warmUp, seconds))
                     .run();
         }
-    }
-
-    /** QoS 1 to sessions that outlive their connections, with and without a client. */
-    private static Map<String, Double> durable(Broker.Running broker, int warmUp, int seconds) throws IOException {
-        Map<String, Double> figures = new LinkedHashMap<>();
-        int port = broker.broker().port();
-        try (DurableLoad load = new DurableLoad(port, broker.pid(), PAIRS)) {
-            figures.put("acknowledged per CPU-second, clients there", load.run(false, warmUp, seconds));
-        }
-        try (DurableLoad load = new DurableLoad(port, broker.pid(), PAIRS)) {
-            figures.put("acknowledged per CPU-second, clients away", load.run(true, warmUp, seconds));
-        }
-        return figures;
     }
 
     /** Payloads of ten megabytes. */

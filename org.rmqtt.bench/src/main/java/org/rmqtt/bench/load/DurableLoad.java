@@ -2,84 +2,139 @@ package org.rmqtt.bench.load;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.channels.Selector;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
-/**
- * Publishers of QoS 1 whose messages are for sessions that outlive their connections. What counts is what the broker has
- * acknowledged. One thread only.
- */
+/** Publishers of QoS 1 whose messages are for sessions that outlive their connections. One thread only. */
 public final class DurableLoad implements LoadEvents, AutoCloseable {
     private static final long SECOND = 1_000_000_000L;
     private static final int PAYLOAD = 64;
     private static final int WINDOW = 16;
 
-    private final InetSocketAddress address;
+    /** So many receivers connect at a time. */
+    private static final int AT_ONCE = 500;
+
+    /** Who has got nothing for so long has all that there is. */
+    private static final long SILENCE = 3 * SECOND;
+
+    private final List<Integer> ports;
+    private final Supplier<List<Long>> pids;
     private final Selector selector = Selector.open();
-    private final BrokerCpu cpu;
     private final String run = Long.toString(System.nanoTime(), 36);
-    private final int pairs;
+    private final int sessions;
+    private final byte[][] topics;
     private final List<LoadConnection> receivers = new ArrayList<>();
-    private final List<LoadConnection> publishers = new ArrayList<>();
     private long answers;
     private long acknowledged;
+    private long received;
     private long sent;
 
-    /** So many publishers, each with a session that subscribes to it. */
-    public DurableLoad(int port, long pid, int pairs) throws IOException {
-        this.address = new InetSocketAddress("127.0.0.1", port);
-        this.cpu = new BrokerCpu(List.of(pid));
-        this.pairs = pairs;
-    }
-
     /**
-     * Publishes; gives the acknowledged messages for each second of CPU time of the broker.
+     * Begins sessions, whose clients leave again.
      *
-     * @param absent the receivers leave before the first message
+     * @param ports of the nodes, which take the receivers in turn, and so the publishers
+     * @param pids their processes of now
+     * @param topics among how many the sessions are shared out
      */
-    public double run(boolean absent, int warmUpSeconds, int seconds) throws IOException {
-        connectReceivers(false);
-        for (int i = 0; i < pairs; i++) {
-            receivers.get(i).subscribe("durable/" + i, 1);
-            awaitAnswers(1);
-        }
-        if (absent) {
+    public DurableLoad(List<Integer> ports, Supplier<List<Long>> pids, int sessions, int topics) throws IOException {
+        this.ports = ports;
+        this.pids = pids;
+        this.sessions = sessions;
+        this.topics = IntStream.range(0, topics)
+                .mapToObj(i -> Frames.utf8("durable/" + i))
+                .toArray(byte[][]::new);
+        for (int from = 0; from < sessions; from += AT_ONCE) {
+            connectReceivers(from, false);
+            for (int i = 0; i < receivers.size(); i++) {
+                receivers.get(i).subscribe("durable/" + (from + i) % topics, 1);
+            }
+            awaitAnswers(receivers.size());
             leave();
         }
-        for (int i = 0; i < pairs; i++) {
-            publishers.add(new LoadConnection(this, selector, address, "dp" + run + i, "durable/" + i, 1));
-            awaitAnswers(1);
-        }
-        publish(warmUpSeconds);
-        double cpuBefore = cpu.seconds();
-        long before = acknowledged;
-        publish(seconds);
-        return (acknowledged - before) / (cpu.seconds() - cpuBefore);
     }
 
-    private void connectReceivers(boolean clean) throws IOException {
-        for (int i = 0; i < pairs; i++) {
-            receivers.add(new LoadConnection(this, selector, address, "dr" + run + i, null, 1, clean));
-            awaitAnswers(1);
-        }
+    private InetSocketAddress address(int client) {
+        return new InetSocketAddress("127.0.0.1", ports.get(client % ports.size()));
     }
 
-    private void leave() throws IOException {
-        for (LoadConnection receiver : receivers) {
-            receiver.close();
-        }
-        receivers.clear();
+    private double cpuSeconds() throws IOException {
+        return new BrokerCpu(pids.get()).seconds();
     }
 
-    private void publish(int seconds) throws IOException {
+    private void connectReceivers(int from, boolean clean) throws IOException {
+        int to = Math.min(sessions, from + AT_ONCE);
+        for (int i = from; i < to; i++) {
+            receivers.add(new LoadConnection(this, selector, address(i), "dr" + run + i, null, 1, clean));
+        }
+        awaitAnswers(to - from);
+    }
+
+    /** The receivers come, take what waits and stay; gives how many they got for each second of CPU time of the broker. */
+    public double drain() throws IOException {
+        double cpuBefore = cpuSeconds();
+        long before = received;
+        for (int from = 0; from < sessions; from += AT_ONCE) {
+            connectReceivers(from, false);
+        }
+        long last = System.nanoTime();
+        while (missing() > 0 && System.nanoTime() - last < SILENCE) {
+            long had = received;
+            LoadConnection.turn(selector, 100);
+            last = received == had ? last : System.nanoTime();
+        }
+        return (received - before) / (cpuSeconds() - cpuBefore);
+    }
+
+    /** How many deliveries of acknowledged messages have not come. */
+    public long missing() {
+        return acknowledged * (sessions / topics.length) - received;
+    }
+
+    /** The receivers go, and their sessions stay. */
+    public void leave() throws IOException {
+        close(receivers);
+    }
+
+    private void close(List<LoadConnection> connections) throws IOException {
+        for (LoadConnection connection : connections) {
+            connection.close();
+        }
+        connections.clear();
+        // a channel is closed when its selector has seen that
+        LoadConnection.turn(selector, 0);
+    }
+
+    private List<LoadConnection> connectPublishers(int count) throws IOException {
+        List<LoadConnection> publishers = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            publishers.add(new LoadConnection(this, selector, address(i), "dp" + run + i, null, 1));
+        }
+        awaitAnswers(count);
+        return publishers;
+    }
+
+    /** Publishes so many messages, or for so long; gives how many were acknowledged for each second of CPU time of the broker. */
+    public double publish(int publisherCount, int messages, int seconds) throws IOException {
+        List<LoadConnection> publishers = connectPublishers(publisherCount);
+        double cpuBefore = cpuSeconds();
+        long before = sent;
+        long last = sent + messages;
         long end = System.nanoTime() + seconds * SECOND;
-        while (System.nanoTime() < end) {
-            long free = (long) WINDOW * pairs - (sent - acknowledged);
-            if (free >= (long) WINDOW * pairs / 4) {
-                long now = System.nanoTime();
-                for (long i = 0; i < free; i++) {
-                    publishers.get((int) (sent++ % pairs)).publish(PAYLOAD, now);
+        long window = (long) WINDOW * publisherCount;
+        while (sent < last && System.nanoTime() < end) {
+            if (sent - acknowledged <= window * 3 / 4) {
+                while (sent < Math.min(last, acknowledged + window)) {
+                    send(publishers.get((int) (sent % publisherCount)));
                 }
                 for (LoadConnection publisher : publishers) {
                     publisher.flush();
@@ -87,12 +142,52 @@ public final class DurableLoad implements LoadEvents, AutoCloseable {
             }
             LoadConnection.turn(selector, 1);
         }
+        await(() -> acknowledged == sent);
+        double figure = (sent - before) / (cpuSeconds() - cpuBefore);
+        close(publishers);
+        return figure;
+    }
+
+    private void send(LoadConnection publisher) {
+        publisher.publish(topics[(int) (sent++ % topics.length)], 1 << 1, PAYLOAD, 0);
+    }
+
+    /**
+     * Publishes one message at a time, and forces a write to a file of its own after each.
+     *
+     * @return the medians of the times to PUBACK and of those of the forced writes, in milliseconds
+     */
+    public double[] latencies(int messages, Path file) throws IOException {
+        List<LoadConnection> publisher = connectPublishers(1);
+        long[][] nanos = new long[2][messages];
+        try (FileChannel disk = FileChannel.open(
+                file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE)) {
+            for (int i = 0; i < messages; i++) {
+                long start = System.nanoTime();
+                send(publisher.get(0));
+                publisher.get(0).flush();
+                await(() -> acknowledged == sent);
+                long between = System.nanoTime();
+                disk.write(ByteBuffer.allocate(3 * PAYLOAD));
+                disk.force(false);
+                nanos[0][i] = between - start;
+                nanos[1][i] = System.nanoTime() - between;
+            }
+        }
+        close(publisher);
+        return Stream.of(nanos)
+                .mapToDouble(each -> Arrays.stream(each).sorted().toArray()[messages / 2] / 1e6)
+                .toArray();
     }
 
     private void awaitAnswers(long more) throws IOException {
         long wanted = answers + more;
-        long deadline = System.nanoTime() + 30 * SECOND;
-        while (answers < wanted) {
+        await(() -> answers >= wanted);
+    }
+
+    private void await(BooleanSupplier condition) throws IOException {
+        long deadline = System.nanoTime() + 60 * SECOND;
+        while (!condition.getAsBoolean()) {
             if (System.nanoTime() > deadline) {
                 throw new IOException("the broker does not answer");
             }
@@ -117,18 +212,17 @@ public final class DurableLoad implements LoadEvents, AutoCloseable {
 
     @Override
     public void received(long sentNanos) {
-        // what the broker acknowledges counts
+        received++;
     }
 
     /** Ends the sessions, too. */
     @Override
     public void close() throws IOException {
-        for (LoadConnection publisher : publishers) {
-            publisher.close();
+        leave();
+        for (int from = 0; from < sessions; from += AT_ONCE) {
+            connectReceivers(from, true);
+            leave();
         }
-        leave();
-        connectReceivers(true);
-        leave();
         selector.close();
     }
 }

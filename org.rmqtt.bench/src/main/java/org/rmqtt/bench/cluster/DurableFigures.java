@@ -1,0 +1,151 @@
+package org.rmqtt.bench.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+import org.rmqtt.bench.load.DurableLoad;
+
+/** What the second copy of persistent sessions costs, and what their clients see when nodes go. */
+final class DurableFigures {
+    private static final int PAIRS = 100;
+    private static final int MESSAGES = 1_000_000;
+    private static final int PATIENCE_SECONDS = 60;
+    private static final int WARM_UPS = 3;
+    private static final int CLIENTS = 20;
+    private static final long CALM_MILLIS = 3000;
+
+    private DurableFigures() {}
+
+    /** Messages for absent clients on one node and on three, in turn. */
+    static void copies(BenchCluster alone, BenchCluster cluster, int repetitions) throws IOException {
+        List<Double> ratios = new ArrayList<>();
+        for (int i = -WARM_UPS; i < repetitions; i++) {
+            double one = perCpuSecond(alone);
+            double three = perCpuSecond(cluster);
+            ClusterFigures.say("copies: %.0f acknowledged per CPU-second of three nodes, %.0f alone", three, one);
+            if (i >= 0) {
+                ratios.add(three / one);
+            }
+        }
+        say("copies: ratio", ratios);
+    }
+
+    private static double perCpuSecond(BenchCluster nodes) throws IOException {
+        try (DurableLoad load = new DurableLoad(nodes.ports(), nodes::pids, PAIRS, PAIRS)) {
+            return load.publish(PAIRS, MESSAGES, PATIENCE_SECONDS);
+        }
+    }
+
+    private static void say(String what, List<Double> values) {
+        List<Double> sorted = values.stream().sorted().toList();
+        ClusterFigures.say(
+                "%s median %.2f, from %.2f to %.2f",
+                what, FailureFigures.median(sorted), sorted.get(0), sorted.get(sorted.size() - 1));
+    }
+
+    /** From the end of a node until its clients have a waiting message elsewhere; each third time that node is the leader. */
+    static void reconnect(BenchCluster cluster, int repetitions) throws IOException, InterruptedException {
+        List<Double> all = new ArrayList<>();
+        ExecutorService threads = Executors.newFixedThreadPool(CLIENTS);
+        try {
+            for (int round = 0; round < repetitions; round++) {
+                BenchNode leader = cluster.leader();
+                BenchNode owner =
+                        round % 3 == 2 ? leader : cluster.except(leader).get(round % 3);
+                String topic = "reconnect-" + round + "-";
+                queueOne(owner, topic);
+                long from = System.nanoTime();
+                owner.kill();
+                List<CompletableFuture<Double>> waits = IntStream.range(0, CLIENTS)
+                        .mapToObj(i -> CompletableFuture.supplyAsync(
+                                () -> {
+                                    fetchOne(cluster.except(owner).get(i % 2), topic + i);
+                                    return (System.nanoTime() - from) / 1e9;
+                                },
+                                threads))
+                        .toList();
+                List<Double> seconds =
+                        waits.stream().map(CompletableFuture::join).toList();
+                say(
+                        "reconnect: seconds after the " + (owner == leader ? "leader" : "follower") + " was killed,",
+                        seconds);
+                all.addAll(seconds);
+                start(cluster, owner);
+            }
+        } finally {
+            threads.shutdown();
+        }
+        say("reconnect: seconds,", all);
+    }
+
+    private static void queueOne(BenchNode node, String topic) throws IOException {
+        for (int i = 0; i < CLIENTS; i++) {
+            try (MqttClient client = new MqttClient(node.mqttPort)) {
+                client.connect(topic + i, false);
+                client.subscribe(topic);
+            }
+        }
+        try (MqttClient publisher = MqttClient.connected(node.mqttPort, topic)) {
+            publisher.publish(topic);
+            publisher.await(MqttClient.PUBACK);
+        }
+    }
+
+    private static void fetchOne(BenchNode node, String clientId) {
+        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+        while (true) {
+            try (MqttClient client = new MqttClient(node.mqttPort)) {
+                client.connect(clientId, false);
+                client.await(MqttClient.PUBLISH);
+                return;
+            } catch (IOException e) {
+                if (System.nanoTime() > end) {
+                    throw new UncheckedIOException(clientId + " does not get its message", e);
+                }
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
+            }
+        }
+    }
+
+    private static void start(BenchCluster cluster, BenchNode node) throws IOException, InterruptedException {
+        node.launch();
+        cluster.awaitUp(node);
+        Thread.sleep(CALM_MILLIS);
+    }
+
+    /** One node after the other is ended in order and started, with a pair of clients from each node to each. */
+    static void rolling(BenchCluster cluster) throws IOException, InterruptedException {
+        int nodes = cluster.nodes().size();
+        List<RoamingPair> pairs = new ArrayList<>();
+        try {
+            for (int i = 0; i < nodes * nodes; i++) {
+                pairs.add(new RoamingPair(cluster.ports(), i / nodes, i % nodes));
+            }
+            Thread.sleep(2 * CALM_MILLIS);
+            longestMillis(pairs);
+            for (BenchNode node : cluster.nodes()) {
+                node.terminate();
+                start(cluster, node);
+                ClusterFigures.say("rolling: node %d, longest time to PUBACK %.0f ms", node.id, longestMillis(pairs));
+            }
+        } finally {
+            pairs.forEach(RoamingPair::close);
+        }
+        ClusterFigures.say(
+                "rolling: %d acknowledged, %d lost, %d repeated",
+                pairs.stream().mapToLong(RoamingPair::acknowledged).sum(),
+                pairs.stream().mapToLong(RoamingPair::lost).sum(),
+                pairs.stream().mapToLong(RoamingPair::repeated).sum());
+    }
+
+    private static double longestMillis(List<RoamingPair> pairs) {
+        return pairs.stream().mapToDouble(RoamingPair::takeLongestMillis).max().orElseThrow();
+    }
+}

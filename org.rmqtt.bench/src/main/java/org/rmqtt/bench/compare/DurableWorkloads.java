@@ -1,0 +1,107 @@
+package org.rmqtt.bench.compare;
+
+import java.io.IOException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.rmqtt.bench.load.DurableLoad;
+
+/** What it costs to keep sessions and their messages, and what is left of them after a crash. */
+final class DurableWorkloads {
+    private static final int PAIRS = 100;
+    private static final int MILLION = 1_000_000;
+    private static final int FAN_OUT = 1000;
+    private static final int SESSIONS = 100_000;
+    private static final int BEFORE_CRASH = 10_000;
+    private static final int SINGLE = 1000;
+
+    /** A load that counts messages ends after so many seconds all the same. */
+    private static final int PATIENCE = 120;
+
+    /** Collections come now and then: a figure is that of so many queues in a row. */
+    private static final int FILLS = 4;
+
+    private DurableWorkloads() {}
+
+    private static DurableLoad load(Broker.Running broker, int sessions, int topics) throws IOException {
+        return new DurableLoad(List.of(broker.broker().port()), () -> List.of(broker.pid()), sessions, topics);
+    }
+
+    /** A hundred pairs whose receivers are connected. */
+    static Map<String, Double> there(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
+            load.drain();
+            load.publish(PAIRS, Integer.MAX_VALUE, warmUp);
+            return Map.of("acknowledged per CPU-second", load.publish(PAIRS, Integer.MAX_VALUE, seconds));
+        }
+    }
+
+    /** The same when they are not. */
+    static Map<String, Double> away(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        return Map.of("acknowledged per CPU-second", fill(broker, PAIRS, PAIRS, seconds));
+    }
+
+    /** Each message is for a thousand absent clients. */
+    static Map<String, Double> fanOut(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        return Map.of("queued per CPU-second", FAN_OUT * fill(broker, FAN_OUT, 1, seconds));
+    }
+
+    /** Lets a million messages wait, again and again; the first time does not count. */
+    private static double fill(Broker.Running broker, int sessions, int topics, int seconds) throws IOException {
+        double cost = 0;
+        for (int i = 0; i <= FILLS; i++) {
+            try (DurableLoad load = load(broker, sessions, topics)) {
+                double figure = load.publish(topics, MILLION / sessions * topics, seconds);
+                cost += i == 0 ? 0 : 1 / figure;
+            }
+        }
+        return FILLS / cost;
+    }
+
+    /** One publisher who waits for each PUBACK, and an absent client. */
+    static Map<String, Double> latency(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        try (DurableLoad load = load(broker, 1, 1)) {
+            load.publish(1, Integer.MAX_VALUE, warmUp);
+            double[] millis = load.latencies(SINGLE, broker.broker().folder().resolve("forced"));
+            return new TreeMap<>(Map.of("p50 ms to PUBACK", millis[0], "p50 ms of a forced write", millis[1]));
+        }
+    }
+
+    /** A million messages are fetched from the process that took them, and from the next one. */
+    static Map<String, Double> drain(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
+            load.publish(PAIRS, MILLION, PATIENCE);
+            broker.settle();
+            figures.put("sent per CPU-second, from memory", load.drain());
+            load.leave();
+            load.publish(PAIRS, MILLION, PATIENCE);
+            broker.killAndStart();
+            broker.settle();
+            figures.put("sent per CPU-second, after a restart", load.drain());
+            figures.put("lost", (double) load.missing());
+        }
+        return figures;
+    }
+
+    /** A start with a million messages in a hundred thousand sessions. */
+    static Map<String, Double> start(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        double empty = broker.startSeconds();
+        try (DurableLoad load = load(broker, SESSIONS, SESSIONS)) {
+            load.publish(PAIRS, MILLION, PATIENCE);
+            broker.killAndStart();
+            return new TreeMap<>(Map.of("seconds, empty", empty, "seconds, full", broker.startSeconds()));
+        }
+    }
+
+    /** The process is killed right after its last PUBACK. */
+    static Map<String, Double> crash(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
+            load.publish(PAIRS, BEFORE_CRASH, PATIENCE);
+            broker.killAndStart();
+            load.drain();
+            return Map.of("lost of " + BEFORE_CRASH + " acknowledged", (double) load.missing());
+        }
+    }
+}
