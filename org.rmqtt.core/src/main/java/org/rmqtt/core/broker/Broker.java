@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.mqtt.Message;
@@ -113,6 +114,7 @@ final class Broker implements AutoCloseable {
                 retained,
                 side,
                 counters,
+                this::finishClients,
                 this::closeClients,
                 new PublisherHold(this::holdClients)));
         keptClients = new KeptClients(cluster);
@@ -276,22 +278,21 @@ final class Broker implements AutoCloseable {
         if (reason == ReasonCode.SERVER_SHUTTING_DOWN) {
             limits.shutDown();
         }
-        CountDownLatch left = new CountDownLatch(connections.size());
-        for (LoopConnections each : connections) {
-            ConnectionCloser.closeAll(each, reason, left::countDown);
-        }
-        await(left, "told of the shutdown");
+        onAllLoops((each, done) -> ConnectionCloser.closeAll(each, reason, done), "told of the shutdown");
+    }
+
+    private void finishClients() {
+        limits.shutDown();
+        onAllLoops(ConnectionCloser::finishAll, "brought to an end");
     }
 
     private void holdClients(boolean held) {
-        CountDownLatch left = new CountDownLatch(connections.size());
-        for (LoopConnections each : connections) {
-            ReadingHold.set(each, held, left::countDown);
-        }
-        await(left, held ? "held" : "released");
+        onAllLoops((each, done) -> ReadingHold.set(each, held, done), held ? "held" : "released");
     }
 
-    private static void await(CountDownLatch left, String what) {
+    private void onAllLoops(BiConsumer<LoopConnections, Runnable> action, String what) {
+        CountDownLatch left = new CountDownLatch(connections.size());
+        connections.forEach(each -> action.accept(each, left::countDown));
         try {
             if (!left.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
                 LOG.warn("not all clients could be {} within {} s", what, CLOSE_SECONDS);

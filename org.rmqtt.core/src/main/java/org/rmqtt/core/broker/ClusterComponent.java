@@ -6,8 +6,11 @@ import java.time.Duration;
 import java.util.Map;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -70,6 +73,7 @@ public final class ClusterComponent {
 
     private final Cluster cluster;
     private final BundleContext context;
+    private final SynchronousBundleListener ending = this::onBundle;
 
     /** Applies the settings to the running broker; the services are bound afterwards. */
     @Activate
@@ -77,6 +81,19 @@ public final class ClusterComponent {
         this.cluster = holder.broker().cluster();
         this.context = context;
         modified(properties);
+        context.addBundleListener(ending);
+    }
+
+    /** The framework says that it stops before any bundle does, and so before listeners close their connections. */
+    private void onBundle(BundleEvent event) {
+        if (event.getBundle().getBundleId() == 0 && event.getType() == BundleEvent.STOPPING) {
+            cluster.finish();
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        context.removeBundleListener(ending);
     }
 
     @Modified

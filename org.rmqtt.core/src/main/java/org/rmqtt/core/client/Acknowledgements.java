@@ -29,6 +29,10 @@ final class Acknowledgements {
         this.transfer = transfer;
     }
 
+    boolean isEmpty() {
+        return waiting == null || waiting.isEmpty();
+    }
+
     /** Whether the acknowledgement of this packet has still to be sent. */
     boolean awaits(int packetId) {
         return waiting != null && waiting.stream().anyMatch(each -> each.packetId() == packetId);
@@ -36,7 +40,7 @@ final class Acknowledgements {
 
     /** Sends an acknowledgement as soon as its ticket is done and all before it have been sent. */
     void send(MqttPacket packet, int packetId, Ticket ticket) {
-        if (ticket == null && (waiting == null || waiting.isEmpty())) {
+        if (ticket == null && isEmpty()) {
             send(packet, packetId);
             return;
         }

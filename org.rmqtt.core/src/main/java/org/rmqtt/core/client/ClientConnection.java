@@ -267,6 +267,15 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
+    /** Begins nothing new with a client whose session goes on elsewhere; tells whether neither side would repeat anything there. */
+    boolean finish() {
+        if (sessionExpirySeconds == 0) {
+            return true;
+        }
+        boolean isAcknowledged = publishes.finish();
+        return session.outbound().finish() && isAcknowledged;
+    }
+
     /** The broker disconnects the client, with the session going on. */
     void disconnect(ReasonCode reason, String detail) {
         if (state == State.CONNECTED) {

@@ -37,6 +37,9 @@ final class ConnectFlow {
     private static final Refusal SHUTTING_DOWN =
             new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
 
+    private static final Refusal LEFT_BEHIND =
+            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session is in the cluster that this node has just left");
+
     private final ClientConnection client;
     private final Connection connection;
     private final LoopContexts contexts;
@@ -159,6 +162,12 @@ final class ConnectFlow {
             return;
         }
         Services services = client.context().services();
+        if (!connect.cleanStart()
+                && services.cluster().isLeftBehind(info.clientId())
+                && services.registry().get(info.clientId()) == null) {
+            refuse(LEFT_BEHIND);
+            return;
+        }
         int max = contexts.limits().maxSessions();
         if (max > 0 && services.registry().size() >= max && services.registry().get(info.clientId()) == null) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node holds as many sessions as it may: " + max));
@@ -225,6 +234,13 @@ final class ConnectFlow {
     private void takePlace() {
         SessionRegistry registry = client.context().services().registry();
         Session existing = claim.sessionPresent() ? registry.get(info.clientId()) : null;
+        boolean isOfLogBefore =
+                existing == null && claim.sessionPresent() && services().log().generation() != generation;
+        if (isOfLogBefore || services().cluster().inboxes().hasMoved(info.clientId(), claim.epoch())) {
+            // an empty session here would be a second one
+            refuse(new Refusal(ReasonCode.SERVER_BUSY, "the session has gone to another node meanwhile"));
+            return;
+        }
         if (existing == null) {
             Session fresh = new Session(info.clientId(), client.context(), claim.epoch());
             Session displaced = registry.replace(fresh);
@@ -268,6 +284,13 @@ final class ConnectFlow {
         }
         if (services().log().generation() != generation) {
             // the log was exchanged while the claim was on its way
+            if (!connect.cleanStart()
+                    && !claim.sessionPresent()
+                    && services().cluster().isLeftBehind(info.clientId())) {
+                abandon(0);
+                refuse(LEFT_BEHIND);
+                return;
+            }
             admit();
             return;
         }

@@ -1,9 +1,16 @@
 package org.rmqtt.core.client;
 
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.session.LoopContext;
 
 /** Disconnects all clients of a loop. */
 public final class ConnectionCloser {
+    private static final long FINISH_NANOS = 300_000_000;
+    private static final long POLL_MILLIS = 2;
+
     private ConnectionCloser() {}
 
     /**
@@ -18,5 +25,25 @@ public final class ConnectionCloser {
             }
             connections.context().loop().execute(done);
         });
+    }
+
+    /**
+     * Lets everybody {@linkplain ClientConnection#finish finish}. Any thread.
+     *
+     * @param done called on the loop when that is done, or has taken too long
+     */
+    public static void finishAll(LoopConnections connections, Runnable done) {
+        LoopContext context = connections.context();
+        context.loop().execute(() -> finish(connections.all(), context.loop(), System.nanoTime() + FINISH_NANOS, done));
+    }
+
+    private static void finish(List<ClientConnection> some, SessionLoop loop, long deadline, Runnable done) {
+        List<ClientConnection> busy =
+                some.stream().filter(each -> each.isOpen() && !each.finish()).toList();
+        if (busy.isEmpty() || System.nanoTime() - deadline > 0) {
+            done.run();
+        } else {
+            loop.schedule(() -> finish(busy, loop, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
     }
 }

@@ -60,6 +60,8 @@ final class PublishFlow {
     /** Made for the first QoS 2 message. */
     private PublishOrder order;
 
+    private boolean isFinishing;
+
     /** A message on its way, with what of its packet decides the acknowledgement. */
     private record Incoming(Message message, QoS qos, int packetId, long delaySeconds) {
         Incoming with(Message replacement) {
@@ -79,7 +81,16 @@ final class PublishFlow {
         this.v5 = client.isV5();
     }
 
+    /** The connection is about to end: what comes from now on has come too late. Tells whether all before is acknowledged. */
+    boolean finish() {
+        isFinishing = true;
+        return acknowledgements.isEmpty() && (order == null || order.isEmpty());
+    }
+
     void onPublish(Publish packet) {
+        if (isFinishing && packet.qos() != QoS.AT_MOST_ONCE) {
+            return;
+        }
         if (packet.qos().value() > policy.limits().maxQos().value()) {
             client.violation(
                     ReasonCode.QOS_NOT_SUPPORTED,
@@ -93,12 +104,12 @@ final class PublishFlow {
         if (packet.qos() == QoS.EXACTLY_ONCE) {
             if (session.unreleased().contains(packet.packetId())) {
                 context.counters().add(Counter.PUBLISH_DUPLICATE);
-                if (session.hasCopies()) {
-                    order = order == null ? new PublishOrder(client) : order;
-                    // what the connection before has brought may still wait to be routed
-                    session.records().whenKept(order.add(() -> answerAgain(packet)));
+                long number = session.records().numberToOffer(packet.packetId());
+                if (number == 0) {
+                    repeated(null, packet.packetId());
                 } else {
-                    answerAgain(packet);
+                    // nothing says that it is the message that was allowed before
+                    receive(message(packet, number), packet.packetId());
                 }
                 return;
             }
@@ -139,30 +150,40 @@ final class PublishFlow {
                 number);
     }
 
-    /** A message has come again that has not been released. */
-    private void answerAgain(Publish packet) {
-        if (acknowledgements.awaits(packet.packetId()) || session.isEnded()) {
-            return;
-        }
-        // also for a connection that is gone: what it has brought behind this one is routed too
-        long number = session.records().numberToOffer(packet.packetId());
-        if (number != 0) {
-            offer(packet, number);
+    /** A message has come again that has not been released; null if everybody has it. */
+    private void repeated(Message message, int packetId) {
+        if (session.hasCopies()) {
+            order = order == null ? new PublishOrder(client) : order;
+            // what the connection before has brought may still wait to be routed
+            session.records().whenKept(order.add(() -> answerAgain(message, packetId)));
         } else {
-            session.records().whenTaken(packet.packetId(), () -> {
-                if (client.isOpen()) {
-                    connection.send(new PubRec(packet.packetId()));
-                }
-            });
+            answerAgain(message, packetId);
         }
     }
 
-    /** An earlier connection has brought the message, and nobody knows any more who has got it. */
-    private void offer(Publish packet, long number) {
-        Message message = message(packet, number);
-        List<SharedPick> picked = session.records().picked(packet.packetId());
-        Ticket ticket = context.delivery().offer(message, picked);
-        acknowledge(QoS.EXACTLY_ONCE, packet.packetId(), ReasonCode.SUCCESS, null, ticket);
+    private void answerAgain(Message message, int packetId) {
+        if (acknowledgements.awaits(packetId) || session.isEnded()) {
+            return;
+        }
+        // also for a connection that is gone: what it has brought behind this one is routed too
+        long number = session.records().numberToOffer(packetId);
+        if (message != null && number != 0 && message.qos() != QoS.EXACTLY_ONCE) {
+            // an interceptor has said that it may come twice
+            routeNow(message, QoS.EXACTLY_ONCE, packetId);
+        } else if (message != null && number != 0) {
+            // an earlier connection has brought it, and nobody knows any more who has got it
+            Ticket ticket =
+                    context.offer(message.withNumber(number), session.records().picked(packetId));
+            acknowledge(
+                    QoS.EXACTLY_ONCE,
+                    packetId,
+                    ReasonCode.SUCCESS,
+                    null,
+                    message.retain() ? keeping.awaitJournal(ticket) : ticket);
+        } else {
+            session.records()
+                    .whenTaken(packetId, () -> acknowledge(QoS.EXACTLY_ONCE, packetId, ReasonCode.SUCCESS, null, null));
+        }
     }
 
     private void receive(Message message, int packetId) {
@@ -306,6 +327,10 @@ final class PublishFlow {
             // the client has not waited for whoever was asked, and brings it again
             return;
         }
+        if (qos == QoS.EXACTLY_ONCE && session.unreleased().contains(packetId)) {
+            repeated(message, packetId);
+            return;
+        }
         if (qos != QoS.AT_MOST_ONCE && !keeping.hasRoom()) {
             if (v5) {
                 refuse(
@@ -441,6 +466,7 @@ final class PublishFlow {
         if (incoming.qos() == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(incoming.packetId());
+                session.records().release(incoming.packetId());
             } else {
                 session.unreleased().add(incoming.packetId());
             }

@@ -51,7 +51,8 @@ final class PublishOrder {
     }
 
     private void proceed() {
-        while (!places.isEmpty() && places.peek().isReady) {
+        // where the session has gone the client brings them all again: one from here would overtake those before it
+        while (!places.isEmpty() && places.peek().isReady && !client.session().isEnded()) {
             places.poll().route.run();
         }
         if (isHeld && places.size() < MOST / 2) {

@@ -22,6 +22,9 @@ final class Beat implements StateObserver {
     private final Isolation isolation;
     private long lastQuorumNanos;
 
+    /** When no session had one copy only, as far as this node has seen. */
+    private volatile long twoCopiesNanos = System.nanoTime();
+
     Beat(Cluster cluster, Reconciler reconciler) {
         this.cluster = cluster;
         this.reconciler = reconciler;
@@ -32,6 +35,7 @@ final class Beat implements StateObserver {
     /** Begins, and goes on as long as the node has this place in the cluster. */
     void start(NodeRef member) {
         lastQuorumNanos = System.nanoTime();
+        twoCopiesNanos = lastQuorumNanos;
         isolation.begin();
         beat(member);
     }
@@ -58,6 +62,9 @@ final class Beat implements StateObserver {
             raiseLevel(log);
             sayStore();
             cluster.inboxes.look();
+            if (cluster.copyFigures().one() == 0) {
+                twoCopiesNanos = System.nanoTime();
+            }
             watchQuorum(log, timeout);
             reconciler.reconcile(cluster.replica, member);
         } catch (RuntimeException e) {
@@ -115,5 +122,10 @@ final class Beat implements StateObserver {
             lastQuorumNanos = now;
             cluster.parts.closeClients().accept(ReasonCode.USE_ANOTHER_SERVER);
         }
+    }
+
+    /** For how long there have been sessions with one copy only, if there are any; any thread. */
+    long oneCopySeconds() {
+        return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - twoCopiesNanos);
     }
 }

@@ -25,6 +25,7 @@ import org.rmqtt.core.keep.LoneState;
 import org.rmqtt.core.log.Replica;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.Inboxes;
@@ -59,6 +60,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
 
     private static final long DRAIN_MILLIS = 15_000;
     private static final long LEAVE_MILLIS = 5000;
+    private static final long FINISH_MILLIS = 3000;
 
     /** So long later a node that has no memory for its messages tries again to come into the cluster. */
     private static final long NO_MEMORY_MILLIS = 10_000;
@@ -195,7 +197,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
             kept.follow(state);
             after.add(kept);
         }
-        state.observe(installer.install(state, List.of(), after));
+        state.observe(installer.install(state, List.of(), after, () -> {}));
         parts.obligations().reset(state.obligations(), leftBehind);
         if (kept != null) {
             kept.moved();
@@ -205,16 +207,17 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
     /** Inside {@link Replica#with}. */
     void installReplica(BrokerState state, NodeRef ref, List<Obligation> leftBehind, Meanwhile meanwhile) {
         meanwhile.tellAdoptions(state, mover);
+        List<MovedClient> moved = former == null ? null : former.movedBy(state);
+        former = null;
+        // before sessions leave: what this node has not passed on goes to where they are now
+        Runnable tellMoves = moved == null ? () -> {} : () -> hub.haveMoved(moved, state.nodes());
         followers = installer.install(
                 state,
                 List.of(hub.early(), inboxes, mover),
-                List.of(inboxes.late(), reaper, new OwnFate(), beat, liveness, hub));
+                List.of(inboxes.late(), reaper, new OwnFate(), beat, liveness, hub),
+                tellMoves);
         replica.observe(followers, this);
-        if (former != null) {
-            // before sessions leave: what this node has not passed on goes to where they are now
-            hub.haveMoved(former.movedBy(state));
-            former = null;
-        }
+
         inboxes.follow(state);
         hub.join(ref, state.nodes());
         inboxes.joined();
@@ -277,17 +280,27 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         if (log != oldLog) {
             return;
         }
+        takeLeave(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
+        log = null;
+        replica.use(null);
+        parts.deliveries().journal().stayInMemory(false);
+    }
+
+    /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
+    public void finish() {
+        if (member != null) {
+            takeLeave(exchange::finish, FINISH_MILLIS);
+        }
+    }
+
+    private void takeLeave(Runnable step, long limitMillis) {
         try {
-            long limit = drain ? DRAIN_MILLIS : LEAVE_MILLIS;
-            thread.submit(() -> leave(drain)).get(limit, TimeUnit.MILLISECONDS);
+            thread.submit(step).get(limitMillis, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
             LOG.error("the node could not take leave of the cluster in order", e);
         }
-        log = null;
-        replica.use(null);
-        parts.deliveries().journal().stayInMemory(false);
     }
 
     private void join(CommandLog newLog, List<Imports.Session> returning) {
@@ -497,7 +510,8 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
 
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
-        return read(state -> Views.cluster(state, parts.nodeId(), member != null, log, completion.trouble()));
+        return read(state ->
+                Views.cluster(state, parts.nodeId(), member != null, log, completion.trouble(), beat.oneCopySeconds()));
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
@@ -525,6 +539,10 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         return hub;
     }
 
+    CopyFigures copyFigures() {
+        return CopyFigures.of(replica.copies(), member, hub.peers());
+    }
+
     /** Figures for operators. */
     public Map<String, Long> gauges() {
         Map<String, Long> all = new HashMap<>();
@@ -534,8 +552,9 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         all.put("cluster.sessions.departing", (long)
                 parts.routing().departures().count());
         all.put("cluster.sessions.arriving", (long) handovers.arriving());
-        CopyFigures copies = CopyFigures.of(replica.copies(), member, hub.peers());
+        CopyFigures copies = copyFigures();
         all.put("cluster.copies.one", copies.one());
+        all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : beat.oneCopySeconds());
         all.put("cluster.copies.none", copies.none());
         all.put("cluster.commands.waiting", (long) replica.waiting());
         all.put("cluster.commands.refused.clock", replica.ahead());

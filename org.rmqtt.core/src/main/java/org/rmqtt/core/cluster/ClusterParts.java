@@ -19,6 +19,7 @@ import org.rmqtt.core.session.SessionRegistry;
  * What a cluster needs of the broker.
  *
  * @param shells makes a session without a connection
+ * @param finishClients lets nobody in any more, and waits a moment for the answers to what is under way
  * @param closeClients disconnects all clients
  * @param publishers lets the clients not be read for a while
  */
@@ -34,5 +35,6 @@ public record ClusterParts(
         RetainedMessages retained,
         ClusterSide side,
         Counters counters,
+        Runnable finishClients,
         Consumer<ReasonCode> closeClients,
         PublisherHold publishers) {}

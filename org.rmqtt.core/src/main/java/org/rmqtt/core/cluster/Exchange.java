@@ -19,6 +19,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.keep.LoneState;
@@ -27,6 +28,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.LaneSet;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.Obligation;
@@ -58,6 +60,7 @@ final class Exchange {
     /** The last acknowledgements, of this node and then of others, have come within this time. */
     private static final long LAST_WORDS_MILLIS = 500;
 
+    private static final long MARK_MILLIS = 200;
     private static final long POLL_NANOS = 10_000_000;
 
     private static final long STEP_DOWN_MILLIS = 2000;
@@ -70,6 +73,7 @@ final class Exchange {
     private volatile LocalLog localLog;
     private NodeRef localRef;
     private boolean sealed;
+    private boolean isFinished;
 
     /** The sessions with which this node wants to return, and for which its publishers have been held; null if it does not. */
     private List<Imports.Session> heldFor;
@@ -219,6 +223,7 @@ final class Exchange {
             cluster.installReplica(state, ref, wills, meanwhile);
             return null;
         });
+        cluster.parts.side().setLeftBehind(Set.of());
         cluster.parts.log().open(cluster.replica, ref);
         if (returning != null) {
             // they go on when what they sent before has come to where the sessions are now
@@ -350,13 +355,30 @@ final class Exchange {
 
     // ---- leaving
 
+    /** The process is about to end: brings its clients to where they can go on elsewhere without a wait or a repeat. Once. */
+    void finish() {
+        if (isFinished) {
+            return;
+        }
+        isFinished = true;
+        CommandLog log = cluster.log();
+        if (log != null) {
+            // first, or clients that connect elsewhere would wait for the next leader
+            await(log.stepDown().toCompletableFuture(), STEP_DOWN_MILLIS);
+        }
+        cluster.parts.finishClients().run();
+        // what is not acknowledged here follows its client, also if that has it already
+        cluster.hub.forEachLoop(LaneSet::mark);
+        awaitThat(() -> allLanes(LaneSet::hasAcknowledgedMark), in(MARK_MILLIS));
+    }
+
     /** Goes from a place in the cluster to a log of this node only. */
     void leave(NodeRef ref, boolean drain) {
         long deadline = in(drain ? DRAIN_MILLIS : LEAVE_MILLIS);
         if (drain) {
+            finish();
             cluster.parts.closeClients().accept(ReasonCode.SERVER_SHUTTING_DOWN);
             flushLoops(left(deadline));
-            await(cluster.log().stepDown().toCompletableFuture(), Math.min(STEP_DOWN_MILLIS, left(deadline)));
         }
         // what only this node has would go with it
         awaitThat(() -> !cluster.inboxes.hasOnlyCopies(), Math.min(deadline, in(COPIES_MILLIS)));
@@ -447,8 +469,15 @@ final class Exchange {
         staying.forEach(session -> endIfGone(session, state, ref));
         unclaimedUpTo = 0;
         cluster.hub.leave();
-        cluster.replica.with(unused -> {
+        cluster.replica.with(shared -> {
             cluster.replica.observeNothing();
+            List<ClientRecord> behind = shared.clients().stream()
+                    .filter(client -> client.inbox() != null && state.client(client.clientId()) == null)
+                    .toList();
+            cluster.inboxes.leaveBehind(behind);
+            cluster.parts
+                    .side()
+                    .setLeftBehind(behind.stream().map(ClientRecord::clientId).collect(Collectors.toSet()));
             return null;
         });
         cluster.installAlone(state, List.of());

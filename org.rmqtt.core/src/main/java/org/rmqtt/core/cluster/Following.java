@@ -14,6 +14,7 @@ import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.QueuedProto;
@@ -46,7 +47,7 @@ final class Following implements Inboxes {
                         message.retain(),
                         message.subscriptionIds(),
                         message.share()));
-        Ticket ticket = new Ticket();
+        Ticket ticket = Ticket.relayed();
         ticket.add();
         ticket.whenDone(taken);
         // that may be this node again: its new session may get what another node had meanwhile
@@ -55,12 +56,19 @@ final class Following implements Inboxes {
         return true;
     }
 
-    /** One has come for a session of this node. */
-    void take(FollowProto follow, Message message, LoopDelivery delivery) {
+    @Override
+    public boolean hasMoved(String clientId, long index) {
+        ClientRecord client = clients.apply(clientId);
+        InboxPlace place = client == null ? null : client.inbox();
+        return place != null && place.term() > Math.max(index, place.id());
+    }
+
+    /** One has come for the session that this node had at an index. */
+    void take(FollowProto follow, long index, Message message, LoopDelivery delivery) {
         // if the client has gone on meanwhile, whoever has sent it hears of that before it is taken for accepted
         delivery.keeping().track(message);
         Session session = registry.get(follow.getClientId());
-        if (session != null) {
+        if (session != null && session.transfer().takes(index)) {
             QueuedProto entry = follow.getEntry();
             QoS qos = QueuedMessages.qos(entry);
             boolean retain = QueuedMessages.retain(entry);

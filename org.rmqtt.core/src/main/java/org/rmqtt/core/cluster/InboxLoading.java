@@ -77,7 +77,8 @@ final class InboxLoading {
         if (isDone) {
             return;
         }
-        if (session.isEnded() || !mover.isLoading(this)) {
+        // one that is not wanted for a newer term is about to end: until then nobody may take it for complete
+        if (session.isEnded() || !session.hasCopies()) {
             end();
             return;
         }
@@ -95,7 +96,7 @@ final class InboxLoading {
     /** Where the inbox is kept; null if this node is not its primary as it was when this began. */
     private InboxPlace place() {
         InboxPlace place = mover.place(session.clientId());
-        return place == null || place.term() != begun.term() ? null : place;
+        return place == null || place.term() != begun.term() || !mover.isLoading(this) ? null : place;
     }
 
     private void ask(InboxPlace place, int question) {
@@ -210,13 +211,15 @@ final class InboxLoading {
         CopyLoop copies = mover.on(session.loop());
         LedInbox inbox = copies.goOn(session.clientId(), place, stored);
         session.restore(inbox, stored.records());
+        // first: a crash leaves the records that this node had, or all of the new ones
+        copies.started(inbox, giver);
         if (giver == mover.ownNode()) {
             mover.store().release(inbox());
         } else {
             // what this node has kept itself is of no use any more
             mover.store().forget(inbox());
         }
-        copies.started(inbox, giver);
+
         return true;
     }
 

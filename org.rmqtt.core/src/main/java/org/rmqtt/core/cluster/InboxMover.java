@@ -298,8 +298,8 @@ final class InboxMover implements StateObserver, Inboxes {
         session.transfer().expectCopy(epoch);
         InboxLoading next = new InboxLoading(this, session, client.inbox(), before, epoch);
         loading.put(next.inbox(), next);
+        deliveries.on(session.loop()).keeping().journal().hasSessions();
         afterwards.add(() -> session.loop().execute(() -> {
-            deliveries.on(session.loop()).keeping().journal().hasSessions();
             if (client.isOnline()) {
                 next.begin();
             } else {
@@ -326,6 +326,11 @@ final class InboxMover implements StateObserver, Inboxes {
     @Override
     public boolean follow(Session session, Kept message, Runnable taken) {
         return following.follow(session, message, taken);
+    }
+
+    @Override
+    public boolean hasMoved(String clientId, long index) {
+        return following.hasMoved(clientId, index);
     }
 
     /** What there is for sessions while this node leaves: none gets copies any more, but messages still go with their clients. */
@@ -435,6 +440,17 @@ final class InboxMover implements StateObserver, Inboxes {
     /** The other nodes can be reached from now on: what sessions had for them goes there. */
     void joined() {
         onLoops(CopyLoop::heard);
+    }
+
+    /** This node goes on without some clients. If nobody has taken them over, what their sessions hold stays here as a copy. */
+    void leaveBehind(List<ClientRecord> some) {
+        for (ClientRecord client : some) {
+            Session session = registry.get(client.clientId());
+            if (session != null) {
+                leaves(client.inbox(), session);
+            }
+        }
+        proceed();
     }
 
     /** There is no cluster any more. */

@@ -55,9 +55,11 @@ final class Installer {
      *
      * @param before observers to be told before the routing table
      * @param after observers to be told after it
+     * @param withRoutes what loops have to know before they route by the new table
      * @return what is to observe the state from now on
      */
-    StateObserver install(BrokerState state, List<StateObserver> before, List<StateObserver> after) {
+    StateObserver install(
+            BrokerState state, List<StateObserver> before, List<StateObserver> after, Runnable withRoutes) {
         for (ClientRecord client : state.clients()) {
             if (inboxes.install(client, registry.get(client.clientId()))) {
                 continue;
@@ -88,7 +90,10 @@ final class Installer {
         }
         RoutingTable table = new RoutingTable(ownNode, loops.size(), registry::get);
         table.fill(state);
-        routing.replace(table);
+        table.whileMoving(() -> {
+            routing.replace(table);
+            withRoutes.run();
+        });
         departing.forEach(mover::sendOwnBarriers);
         List<StateObserver> all = new ArrayList<>(before);
         all.add(table);

@@ -58,8 +58,8 @@ record PeerNews(
     }
 
     @Override
-    public void onFollow(FollowProto follow, Message message, LoopDelivery delivery) {
-        inboxes.following().take(follow, message, delivery);
+    public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
+        inboxes.following().take(follow, index, message, delivery);
     }
 
     @Override

@@ -62,7 +62,8 @@ public final class Views {
     }
 
     /** The cluster; the trouble is what the log does not say itself. */
-    static ClusterView cluster(BrokerState state, long ownNode, boolean member, CommandLog log, String trouble) {
+    static ClusterView cluster(
+            BrokerState state, long ownNode, boolean member, CommandLog log, String trouble, long oneCopySeconds) {
         LogStatus status = log == null
                 ? new LogStatus("", trouble.isEmpty() ? "none" : "down", "", 0, 0, -1, List.of(), Map.of(), Map.of())
                 : log.status();
@@ -77,13 +78,14 @@ public final class Views {
                 state.appliedIndex(),
                 state.digest(),
                 state.level(),
-                figures(status, CopyFigures.of(state)));
+                figures(status, CopyFigures.of(state), oneCopySeconds));
     }
 
-    private static Map<String, Long> figures(LogStatus status, CopyFigures copies) {
+    private static Map<String, Long> figures(LogStatus status, CopyFigures copies, long oneCopySeconds) {
         Map<String, Long> figures = new LinkedHashMap<>(status.figures());
         if (copies.one() > 0) {
             figures.put("sessions_with_one_copy", copies.one());
+            figures.put("sessions_with_one_copy_for_seconds", oneCopySeconds);
         }
         copies.waiting().forEach((nodes, count) -> figures.put("sessions_waiting_for_" + nodes, count));
         if (status.term() > 0) {

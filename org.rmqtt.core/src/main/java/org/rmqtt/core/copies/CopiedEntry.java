@@ -79,18 +79,9 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
         message.addEntry();
     }
 
-    /**
-     * A message that another primary has left.
-     *
-     * @param isUnsure whether another copy may not have the record: until it has, a QoS 2 message does not leave
-     */
+    /** A message that another primary has left. With QoS 2 it leaves when all copies of this one have it. */
     public static CopiedEntry restored(
-            LedInbox inbox,
-            LoopJournal loop,
-            KeptEntryProto proto,
-            CopyRecord itsRecord,
-            boolean isUnsure,
-            LongConsumer taken)
+            LedInbox inbox, LoopJournal loop, KeptEntryProto proto, CopyRecord itsRecord, LongConsumer taken)
             throws InvalidProtocolBufferException {
         List<Integer> ids = proto.getSubscriptionIdsList();
         CopiedEntry entry = new CopiedEntry(
@@ -105,38 +96,35 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
                 proto.getOrder(),
                 taken);
         itsRecord.content = entry;
-        return entry.has(itsRecord, isUnsure);
+        return entry.has(itsRecord);
     }
 
     /**
-     * A QoS 2 message that its client has, as another primary has left it; PUBCOMP is awaited.
+     * A QoS 2 message that its client has, as another primary has left it. PUBREL leaves when all copies of this one know that.
      *
-     * @param isUnsure whether another copy may not have the record: until it has, PUBREL does not leave
      * @param taken as for any other entry
      */
     public static CopiedEntry released(
-            LedInbox inbox,
-            LoopJournal loop,
-            KeptReleasedProto proto,
-            CopyRecord itsRecord,
-            boolean isUnsure,
-            LongConsumer taken) {
+            LedInbox inbox, LoopJournal loop, KeptReleasedProto proto, CopyRecord itsRecord, LongConsumer taken) {
+
         KeptMessage gone = new KeptMessage(null, loop, () -> {});
         CopiedEntry entry =
                 new CopiedEntry(inbox, loop, gone, QoS.EXACTLY_ONCE, false, null, null, proto.getPacketId(), 0, taken);
         entry.released = proto.getNumber();
-        return entry.has(itsRecord, isUnsure);
+        return entry.has(itsRecord);
     }
 
-    /** It is in this record, and no publisher waits for it. */
-    private CopiedEntry has(CopyRecord itsRecord, boolean isUnsure) {
+    /** It is in this record, and no publisher waits for it. One copy cannot tell whether the other one has it, too. */
+    private CopiedEntry has(CopyRecord itsRecord) {
         record = itsRecord;
         isRestored = true;
-        if (isUnsure) {
-            count();
-            inbox.whenKept(this);
-        } else {
+        if (inbox.isSettled()) {
             run();
+        } else {
+            count();
+            if (qos() == QoS.EXACTLY_ONCE) {
+                inbox.whenKept(this);
+            }
         }
         return this;
     }

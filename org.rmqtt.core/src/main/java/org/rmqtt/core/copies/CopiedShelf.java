@@ -106,7 +106,7 @@ public final class CopiedShelf implements Shelf {
                     throw new InvalidProtocolBufferException("it is not there");
                 }
                 entries.add(CopiedEntry.restored(
-                        inbox, loop, KeptProto.parseFrom(content).getEntry(), record, !inbox.isSettled(), taken));
+                        inbox, loop, KeptProto.parseFrom(content).getEntry(), record, taken));
             } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
                 LOG.error("a message for {} cannot be read and is lost: {}", inbox.clientId(), e.getMessage());
                 inbox.drop(record);

@@ -94,9 +94,8 @@ public final class CopyLoop {
     public LedInbox begin(String clientId, InboxPlace place) {
         LedInbox inbox = new LedInbox(clientId, this, place, HeldInbox.FIRST_SET, 0);
         for (long copy : place.copies()) {
-            if (copy == link.own()) {
-                inbox.confirmations().confirm(copy, place.configuration(), 0);
-            } else {
+            inbox.confirmations().confirm(copy, place.configuration(), 0);
+            if (copy != link.own()) {
                 inbox.begin(copy);
             }
         }
@@ -185,10 +184,7 @@ public final class CopyLoop {
         }
         CopyChangeProto.Builder change = CopyChangeProto.newBuilder();
         long position = inbox.write(target, change, MAX_CHANGE_BYTES);
-        if (position == Follower.LATER
-                && change.getBegin() == 0
-                && change.getRecordsCount() == 0
-                && change.getDroppedCount() == 0) {
+        if (position == Follower.LATER && change.getBegin() == 0 && change.getRecordsCount() == 0) {
             return;
         }
         Batch batch = batches.computeIfAbsent(target, id -> new Batch());

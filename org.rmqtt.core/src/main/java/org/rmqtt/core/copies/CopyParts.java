@@ -64,7 +64,7 @@ public final class CopyParts {
                 records.add(CopyRecordProto.newBuilder()
                         .setNumber(entry.number())
                         .setRecord(content)
-                        .setUnsure(copy.held().isUnsure(entry.number()))
+                        .setUnsure(true)
                         .build());
             }
         }

@@ -18,9 +18,6 @@ public final class CopyRecord {
 
     long own;
 
-    /** How many changes of the inbox there had been with this one; 0 if it was there before. */
-    long position;
-
     CopyRecord(long number, JournalRecord content) {
         this.number = number;
         this.content = content;

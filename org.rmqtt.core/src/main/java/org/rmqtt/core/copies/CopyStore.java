@@ -113,9 +113,7 @@ public final class CopyStore {
             LOG.error("a change of the inbox of {} has come that this node has no copy of", clientId);
             return;
         }
-        if (change.getSettled()) {
-            into.sure = Long.MAX_VALUE;
-        }
+
         apply(change, into);
         if (into == place.incoming && change.getWhole()) {
             Journal journal = node.current();
@@ -218,12 +216,8 @@ public final class CopyStore {
             Map<Long, Long> numbers = new HashMap<>();
             for (HeldInbox.Entry entry : copy.entries()) {
                 if (entry.own() == 0) {
-                    found.add(
-                            entry.number(),
-                            UnsafeByteOperations.unsafeWrap(entry.bytes()),
-                            copy.held().isUnsure(entry.number()),
-                            null,
-                            0);
+                    found.add(entry.number(), UnsafeByteOperations.unsafeWrap(entry.bytes()), null, 0);
+
                 } else {
                     numbers.put(entry.own(), entry.number());
                 }
@@ -235,8 +229,7 @@ public final class CopyStore {
                 OwnRecord.read(
                         journal,
                         numbers.keySet().stream().mapToLong(own -> own).sorted().toArray(),
-                        (own, content) -> found.add(
-                                numbers.get(own), content, copy.held().isUnsure(numbers.get(own)), journal, own),
+                        (own, content) -> found.add(numbers.get(own), content, journal, own),
                         () -> found.finish(taker));
             }
         });

@@ -88,8 +88,7 @@ final class Follower {
             isNew = false;
             change.setClientId(inbox.clientId()).setBegin(follows ? CopyStore.FOLLOW : CopyStore.ANEW);
         }
-        change.addAllDropped(dropped);
-        dropped = new ArrayList<>(2);
+
         int bytes = 0;
         while (next != null && bytes < maxBytes) {
             if (next.content == null && !read.containsKey(next.own)) {
@@ -108,7 +107,9 @@ final class Follower {
         if (next != null) {
             return MORE;
         }
-        change.setWhole(true);
+        // not earlier: what takes the place of a record may be among the last ones
+        change.addAllDropped(dropped).setWhole(true);
+        dropped = new ArrayList<>(2);
         position = changes;
         return position;
     }

@@ -58,17 +58,17 @@ public final class FoundRecords {
         ByteString bytes = record.getRecord();
         long own =
                 journal == null ? 0 : journal.append(new OwnRecord(inbox, record.getNumber(), set, bytes::toByteArray));
-        add(record.getNumber(), bytes, record.getUnsure(), journal, own);
+        add(record.getNumber(), bytes, journal, own);
     }
 
     /** A record that this node has, in a journal if {@code own} is not 0. */
-    void add(long number, ByteString bytes, boolean isUnsure, Journal journal, long own) {
+    void add(long number, ByteString bytes, Journal journal, long own) {
         try {
             KeptProto record = KeptProto.parseFrom(bytes);
             if (record.hasEntry() && own != 0 && !hasRoom(bytes.size())) {
-                records.add(new StoredRecord(number, withoutContent(record), true, isUnsure, journal, own));
+                records.add(new StoredRecord(number, withoutContent(record), true, journal, own));
             } else {
-                records.add(new StoredRecord(number, record, false, isUnsure, journal, own));
+                records.add(new StoredRecord(number, record, false, journal, own));
             }
         } catch (InvalidProtocolBufferException e) {
             LOG.error("a record of an inbox cannot be read and is left out: {}", e.getMessage());
@@ -116,7 +116,6 @@ public final class FoundRecords {
                                         records.get(place).number(),
                                         KeptProto.parseFrom(content),
                                         false,
-                                        records.get(place).isUnsure(),
                                         journal,
                                         own));
                     } catch (InvalidProtocolBufferException e) {

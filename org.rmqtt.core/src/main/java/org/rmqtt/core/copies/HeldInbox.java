@@ -31,9 +31,6 @@ final class HeldInbox {
     /** The record that says that the set is complete; 0 if it need not. */
     long mark;
 
-    /** Up to this number all copies had the records when this node was the primary, until the next one has seen to the others. */
-    long sure = Long.MAX_VALUE;
-
     private long[] numbers = new long[FIRST_SIZE];
     private long[] own = new long[FIRST_SIZE];
 
@@ -61,11 +58,6 @@ final class HeldInbox {
 
     int size() {
         return end - from - holes;
-    }
-
-    /** Whether another copy may not have a record. */
-    boolean isUnsure(long number) {
-        return number > sure;
     }
 
     /** How many records were taken out. */
@@ -158,7 +150,7 @@ final class HeldInbox {
             return this;
         }
         HeldInbox written = new HeldInbox(clientId, id, set, term);
-        written.sure = sure;
+
         for (Entry entry : entries()) {
             byte[] content = entry.bytes();
             long itsOwn = content == null
@@ -173,7 +165,7 @@ final class HeldInbox {
     /** The same without a journal, of which these records were read. */
     HeldInbox inMemory(Map<Long, ByteString> read) {
         HeldInbox held = new HeldInbox(clientId, id, set, term);
-        held.sure = sure;
+
         for (Entry entry : entries()) {
             ByteString content = entry.bytes() == null ? read.get(entry.own()) : null;
             if (entry.bytes() != null || content != null) {

@@ -133,10 +133,9 @@ public final class LedInbox {
         }
     }
 
-    /** A node has exactly what there is at the beginning: it follows. */
+    /** A node has exactly what there is at the beginning, if not yet on its disk: it follows. */
     void begin(long giver) {
         targets.add(Follower.withAll(giver, loop.life(giver)));
-        confirmations.confirm(giver, place().configuration(), 0);
     }
 
     // ---- changes
@@ -146,7 +145,7 @@ public final class LedInbox {
         CopyRecord record = link(new CopyRecord(lastNumber + 1, content));
         keepHere(record);
         changed();
-        record.position = confirmations.position();
+
         return record;
     }
 
@@ -336,9 +335,7 @@ public final class LedInbox {
         HeldInbox held = new HeldInbox(clientId, place().id(), set, term);
         held.mark = mark;
         for (CopyRecord record = first; record != null; record = record.next) {
-            if (record.position > confirmations.kept()) {
-                held.sure = Math.min(held.sure, record.number - 1);
-            }
+
             boolean isHere = record.content == null || record.own != 0 && record.journal == loop.journal();
             held.add(record.number, isHere ? record.own : 0, isHere ? null : record.content.bytes());
             record.own = 0;

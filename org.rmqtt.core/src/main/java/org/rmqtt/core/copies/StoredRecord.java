@@ -9,9 +9,7 @@ import org.rmqtt.wire.KeptProto;
  * @param number the number that a primary has given it
  * @param record what it says
  * @param isUnread whether it is a message whose content is only in the journal; of the message the record has QoS, number and origin then
- * @param isUnsure whether another copy may not have it
  * @param journal the journal of this node that has it, or null
  * @param own the number there
  */
-public record StoredRecord(
-        long number, KeptProto record, boolean isUnread, boolean isUnsure, Journal journal, long own) {}
+public record StoredRecord(long number, KeptProto record, boolean isUnread, Journal journal, long own) {}

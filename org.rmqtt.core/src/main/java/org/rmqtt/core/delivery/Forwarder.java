@@ -9,7 +9,7 @@ public interface Forwarder {
     /** There is no cluster: what a table that is about to be exchanged still says of other nodes goes nowhere. */
     Forwarder NONE = new Forwarder() {
         @Override
-        public void forward(Message message, long nodeId, long index, Ticket ticket) {
+        public void forward(Message message, long nodeId, long index, Ticket ticket, boolean isKept) {
             // the sessions of the other node are no concern of this one any more
         }
 
@@ -34,7 +34,7 @@ public interface Forwarder {
         }
 
         @Override
-        public void offer(Message message, Ticket ticket) {
+        public void offer(Message message, long[] nodeIds, long index, Ticket ticket) {
             // as above
         }
 
@@ -69,8 +69,9 @@ public interface Forwarder {
      *
      * @param index the routing index of the sender
      * @param ticket settled when the node has accepted the message; null when nobody waits for that
+     * @param isKept whether a session there has copies that are to have it: then the ticket waits however long that takes
      */
-    void forward(Message message, long nodeId, long index, Ticket ticket);
+    void forward(Message message, long nodeId, long index, Ticket ticket, boolean isKept);
 
     /**
      * Sends a message for one member of a shared group to the member's node.
@@ -101,8 +102,8 @@ public interface Forwarder {
     /** A QoS 2 message of a publisher of this loop is about to be routed; he may bring it again to another node. */
     void begins(Message message);
 
-    /** Offers a message to everybody here and elsewhere who may have had it and knows. */
-    void offer(Message message, Ticket ticket);
+    /** Offers a message to everybody here and at some other nodes who may have had it and knows. */
+    void offer(Message message, long[] nodeIds, long index, Ticket ticket);
 
     /**
      * Does what has to come before messages that are routed by the table of now: what a dead node has not acknowledged goes

@@ -1,10 +1,7 @@
 package org.rmqtt.core.delivery;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.journal.Kept;
@@ -30,43 +27,18 @@ public final class Keeping {
 
     private Runnable oneLess;
 
-    /** What publishers of this loop wait for on this node, the oldest first; see {@link #forEachLocal}. */
-    private final Deque<Local> locals = new ArrayDeque<>();
+    private final AwaitedMessages awaited;
+
+    /** The message that is being delivered, if it is one of those. */
+    private AwaitedMessages.Awaited local;
+
+    /** The routing index of the message that is being routed. */
+    private long routedAt;
 
     /** What a client is to have alone, and who waits for that; both null as a rule. */
     private ItemProto only;
 
     private Ticket waiting;
-
-    /** Takes a message that a publisher waits for. */
-    @FunctionalInterface
-    public interface Awaited {
-        /** {@code only} says how one client is to have it, and is null if all who subscribe are. */
-        void take(Message message, ItemProto only, Ticket ticket);
-    }
-
-    /** A message for sessions of this node whose copies other nodes have, too. */
-    private static final class Local {
-        final Message message;
-        final long index;
-        final ItemProto only;
-        final Ticket ticket;
-        boolean isDone;
-
-        Local(Message message, long index, ItemProto only, Ticket ticket) {
-            this.message = message;
-            this.index = index;
-            this.only = only;
-            this.ticket = ticket;
-        }
-
-        boolean isFor(String clientId, LongPredicate routedAt) {
-            return !isDone
-                    && (only == null
-                            ? routedAt.test(index)
-                            : only.getFollow().getClientId().equals(clientId));
-        }
-    }
 
     /** A QoS 2 message that comes next, whose publisher's session is kept. */
     private KeptMessage received;
@@ -76,6 +48,7 @@ public final class Keeping {
     Keeping(LoopDelivery delivery, LoopJournal journal) {
         this.delivery = delivery;
         this.journal = journal;
+        this.awaited = new AwaitedMessages(delivery);
     }
 
     /** The journal of this loop. */
@@ -102,7 +75,8 @@ public final class Keeping {
     }
 
     /** A message is about to be routed; the ticket of its publisher if there is one already. */
-    Ticket begin(Message message) {
+    Ticket begin(Message message, long index) {
+        routedAt = index;
         current = message;
         if (received != null && received.message() == message) {
             kept = received;
@@ -133,6 +107,7 @@ public final class Keeping {
     public void aside(Message message, Runnable more, Runnable done, Runnable deliver) {
         Message outer = current;
         KeptMessage outerKept = kept;
+        AwaitedMessages.Awaited outerLocal = local;
         Runnable outerMore = oneMore;
         Runnable outerLess = oneLess;
         kept = null;
@@ -141,6 +116,7 @@ public final class Keeping {
         end();
         current = outer;
         kept = outerKept;
+        local = outerLocal;
         oneMore = outerMore;
         oneLess = outerLess;
     }
@@ -156,9 +132,14 @@ public final class Keeping {
         waiting = outerWaiting;
     }
 
+    boolean isDelivering() {
+        return current != null;
+    }
+
     /** The message is with all sessions of this loop. */
     public void end() {
         current = null;
+        local = null;
         oneMore = null;
         oneLess = null;
         if (kept != null) {
@@ -199,33 +180,22 @@ public final class Keeping {
     }
 
     private KeptMessage trackLocal(Message message, Ticket ticket) {
-        ticket.add();
-        Local local = new Local(message, delivery.foundAt(), only, ticket);
-        locals.add(local);
-        return new KeptMessage(message, journal, () -> {
-            // a session that has gone on without the message is heard of first
-            delivery.standStill();
-            delivery.forwarder().catchUp();
-            local.isDone = true;
-            while (!locals.isEmpty() && locals.peek().isDone) {
-                locals.poll();
-            }
-            ticket.settle();
-        });
+        AwaitedMessages.Awaited added = awaited.add(message, routedAt, only, ticket);
+        local = added;
+        return new KeptMessage(message, journal, () -> awaited.taken(added));
     }
 
-    /**
-     * Gives what publishers of this loop still wait for on this node, the oldest first.
-     *
-     * @param clientId whose session has another node
-     * @param routedAt which messages it was to get, by the index at which they were routed; others may be for it alone
-     */
-    public void forEachLocal(String clientId, LongPredicate routedAt, Awaited action) {
-        for (Local local : List.copyOf(locals)) {
-            if (local.isFor(clientId, routedAt)) {
-                action.take(local.message, local.only, local.ticket);
-            }
+    /** The message that is being routed is for a member of a shared group whose session is here, and has copies. */
+    void track(Message message, SharedPick member) {
+        tracked(message);
+        if (local != null) {
+            local.add(member);
         }
+    }
+
+    /** What publishers of this loop still wait for on this node, the oldest first. */
+    public List<AwaitedMessages.Awaited> awaited() {
+        return awaited.all();
     }
 
     /**

@@ -130,21 +130,18 @@ public final class LoopDelivery {
         Message message = published.number() == 0 ? published.withNumber(nextNumber()) : published;
         openInbox();
         shared.takePicked();
-        ticket = keeping.begin(message);
-        look(message.topic());
-        if (forwarder.catchUp()) {
-            look(message.topic());
-        }
-        if (message.retain()) {
-            forwarder.retain(message, index, waited(message));
-        }
+        begin(message);
         boolean any = mask != 0 || nodeCount > 0;
         long lookedAt = stamp;
         long routedAt = index;
         Match matched = match;
         int forwards = nodeCount;
+        boolean mayBeKept =
+                message.qos() != QoS.AT_MOST_ONCE && keeping.journal().node().isShared();
         for (int i = 0; i < forwards; i++) {
-            forwarder.forward(message, nodes[i], routedAt, waited(message));
+            // who has left that node since the look is not found there any more, and is followed all the same
+            boolean isKept = mayBeKept && matched.isPersistentAt(nodes[i]);
+            forwarder.forward(message, nodes[i], routedAt, waited(message), isKept);
         }
         if (message.origin().kind() == Origin.Kind.LASTWILL && forwarder.hasTaken(message)) {
             // the dead node may have had sessions that are here now, and could not keep it for them
@@ -154,11 +151,11 @@ public final class LoopDelivery {
         }
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
-                any |= shared.route(message, routes, routedAt);
+                any |= shared.route(message, routes);
             }
         }
         shared.follow(List.of());
-        if (message.qos() != QoS.AT_MOST_ONCE && keeping.journal().node().isShared() && haveMoved(lookedAt)) {
+        if (mayBeKept && haveMoved(lookedAt)) {
             // a session may have gone between the look and the delivery: it is looked for once more
             keeping.track(message);
         }
@@ -169,6 +166,17 @@ public final class LoopDelivery {
         return any;
     }
 
+    /** Finds the routes of a publisher's message, behind all that has to follow clients by the table that has them. */
+    private void begin(Message message) {
+        do {
+            look(message.topic());
+        } while (forwarder.catchUp());
+        ticket = keeping.begin(message, index);
+        if (message.retain()) {
+            forwarder.retain(message, index, waited(message));
+        }
+    }
+
     /**
      * Offers a message again that somebody may have had from another node: who keeps messages knows which, and takes it only once.
      *
@@ -177,17 +185,16 @@ public final class LoopDelivery {
      */
     public Ticket offer(Message message, List<SharedPick> picked) {
         openInbox();
-        ticket = keeping.begin(message);
-        look(message.topic());
-        if (forwarder.catchUp()) {
-            look(message.topic());
-        }
+        begin(message);
         Match matched = match;
         long routedAt = index;
-        forwarder.offer(message, waited(message));
+        if (message.qos() != QoS.AT_MOST_ONCE) {
+            keeping.track(message);
+        }
+        forwarder.offer(message, Arrays.copyOf(nodes, nodeCount), routedAt, waited(message));
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
-                shared.offer(message, routes, routedAt, picked);
+                shared.offer(message, routes, picked);
             }
         }
         keeping.end();
@@ -325,9 +332,17 @@ public final class LoopDelivery {
         return routing.current().stamp() != since;
     }
 
-    /** Waits until clients do not move: this loop has been told of all that have. */
-    void standStill() {
+    /** Lets all that is not accepted yet follow the clients that have moved until now; not while a message is being routed. */
+    public void catchUp() {
         routing.current().stamp();
+        forwarder.catchUp();
+    }
+
+    /** An index at which the table had all that has been read of it. */
+    long indexNow() {
+        RoutingTable table = routing.current();
+        table.stamp();
+        return table.index();
     }
 
     /** Looks into the table until owners stand still meanwhile, which they nearly always do. */
@@ -390,7 +405,8 @@ public final class LoopDelivery {
      * acknowledgement of another client does not overtake that client's message.
      */
     public void openInbox() {
-        Outbox.Batch first = inbox.poll();
+        // not amid another message, whose publisher would wait for the wrong sessions
+        Outbox.Batch first = keeping.isDelivering() ? null : inbox.poll();
         if (first != null) {
             for (Outbox.Batch batch = first; batch != null; batch = inbox.poll()) {
                 batch.open();
@@ -404,11 +420,6 @@ public final class LoopDelivery {
         openInbox();
         look(topic);
         return match;
-    }
-
-    /** The routing index of what was found last. */
-    long foundAt() {
-        return index;
     }
 
     Forwarder forwarder() {

@@ -25,6 +25,16 @@ final class Match {
         return mask;
     }
 
+    /** Whether such a subscriber at another node has a persistent session. */
+    boolean isPersistentAt(long nodeId) {
+        for (FilterRoutes route : routes) {
+            if (route.isPersistentAt(nodeId)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Collects routes; confined to one loop. */
     static final class Collector {
         private final List<FilterRoutes> found = new ArrayList<>();

@@ -71,13 +71,13 @@ public final class SharedDelivery {
      *
      * @param before those members
      */
-    void offer(Message message, FilterRoutes routes, long routedAt, List<SharedPick> before) {
+    void offer(Message message, FilterRoutes routes, List<SharedPick> before) {
         for (SharedGroup group : routes.groups()) {
             SharedGroup.Member member = among(before, group);
             if (mayAsk(member)) {
-                delivery.forwarder().give(message, member, routedAt, delivery.waited(message));
+                delivery.forwarder().give(message, member, delivery.indexNow(), delivery.waited(message));
             } else if (member != null || before.stream().noneMatch(pick -> isOf(group, pick))) {
-                route(message, group, routedAt);
+                route(message, group);
             }
             // else the session has ended, and its node has given what it had to others
         }
@@ -100,23 +100,29 @@ public final class SharedDelivery {
     }
 
     /** Gives a message to the shared groups of one filter; whether any of them has a member. */
-    boolean route(Message message, FilterRoutes routes, long routedAt) {
+    boolean route(Message message, FilterRoutes routes) {
         boolean any = false;
         for (SharedGroup group : routes.groups()) {
-            any |= route(message, group, routedAt);
+            any |= route(message, group);
         }
         return any;
     }
 
-    private boolean route(Message message, SharedGroup group, long routedAt) {
+    private boolean route(Message message, SharedGroup group) {
         SharedGroup.Member known = chosen.isEmpty() ? null : among(chosen, group);
         SharedGroup.Member member = known == null ? pick(message, group) : known;
         if (member == null) {
             return false;
         }
         note(message, member);
-        Ticket waiting = member.local() == null ? delivery.waited(message) : null;
-        hand(message, member, routedAt, waiting, 0);
+        if (member.local() == null) {
+            forward(message, member, delivery.waited(message), 0);
+        } else if (delivery.forwarder().isFirst(message, member.filter().text())) {
+            if (isKept(message, member)) {
+                delivery.keeping().track(message, pickOf(member));
+            }
+            delivery.deliver(message, member.local());
+        }
         return true;
     }
 
@@ -126,10 +132,22 @@ public final class SharedDelivery {
                 : picker.pick(message, group);
     }
 
-    private void hand(Message message, SharedGroup.Member member, long routedAt, Ticket waiting, int hops) {
+    private static boolean isKept(Message message, SharedGroup.Member member) {
+        return member.hasCopies() && member.options().qos().min(message.qos()) != QoS.AT_MOST_ONCE;
+    }
+
+    /** The member may have come to its node after the message was routed: that node has to know of it. */
+    private void forward(Message message, SharedGroup.Member member, Ticket waiting, int hops) {
+        delivery.forwarder().forwardShared(message, member, delivery.indexNow(), waiting, hops);
+    }
+
+    /** Gives a member a message that another one was to have. */
+    private void hand(Message message, SharedGroup.Member member, Ticket waiting, int hops) {
         if (member.local() == null) {
-            delivery.forwarder().forwardShared(message, member, routedAt, waiting, hops);
-        } else if (delivery.forwarder().isFirst(message, member.filter().text())) {
+            forward(message, member, waiting, hops);
+        } else if (isKept(message, member)) {
+            delivery.forwarder().give(message, member, delivery.indexNow(), waiting);
+        } else {
             delivery.deliver(message, member.local());
         }
     }
@@ -166,7 +184,7 @@ public final class SharedDelivery {
         }
         SharedGroup.Member member = group.member(before.clientId());
         if (mayAsk(member)) {
-            delivery.forwarder().give(message, member, delivery.foundAt(), waiting);
+            delivery.forwarder().give(message, member, delivery.indexNow(), waiting);
             return true;
         }
         return pickAgain(message, group, waiting, hops);
@@ -174,13 +192,15 @@ public final class SharedDelivery {
 
     /** Whether a member's session goes with its client, and says whether it has had a message. */
     private static boolean mayAsk(SharedGroup.Member member) {
-        return member != null && member.client().inbox() != null;
+        return member != null && member.hasCopies();
     }
 
     private boolean pickAgain(Message message, SharedGroup group, Ticket waiting, int hops) {
         SharedGroup.Member member = pick(message, group);
-        if (member != null) {
-            hand(message, member, delivery.foundAt(), waiting, hops);
+        if (member != null
+                && (member.local() == null
+                        || delivery.forwarder().isFirst(message, member.filter().text()))) {
+            hand(message, member, waiting, hops);
         }
         return member != null;
     }
@@ -199,11 +219,7 @@ public final class SharedDelivery {
         if (member == null) {
             return false;
         }
-        if (member.local() == null) {
-            delivery.forwarder().forwardShared(message, member, delivery.foundAt(), null, 0);
-        } else {
-            delivery.deliver(message, member.local());
-        }
+        hand(message, member, null, 0);
         return true;
     }
 }

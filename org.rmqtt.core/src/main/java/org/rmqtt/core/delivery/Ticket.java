@@ -8,6 +8,20 @@ public final class Ticket {
     private int open;
     private Runnable whenDone;
 
+    private boolean isRelayed;
+
+    /** The ticket of a message that this node passes on while another one waits. */
+    public static Ticket relayed() {
+        Ticket ticket = new Ticket();
+        ticket.isRelayed = true;
+        return ticket;
+    }
+
+    /** Whether a lane waits for it. That must not be without end: two nodes may pass something on to each other. */
+    public boolean isRelayed() {
+        return isRelayed;
+    }
+
     /** One more node is to accept the message. */
     public void add() {
         open++;

@@ -19,7 +19,9 @@ public final class KeptMessage {
 
     private final Message message;
     private final LoopJournal home;
-    private final Runnable whenSafe;
+
+    /** Null once it has been called: a session that is kept anew gives the message one more entry later. */
+    private Runnable whenSafe;
 
     /** Whether all entries count together, with the publisher's packet identifier. */
     private final boolean countsInWhole;
@@ -78,7 +80,7 @@ public final class KeptMessage {
     private KeptMessage(Message message, LoopJournal home, StoredMessage stored) {
         this.message = message;
         this.home = home;
-        this.whenSafe = () -> {};
+
         this.stored = stored;
         this.isCounted = true;
         this.complete = true;
@@ -126,8 +128,16 @@ public final class KeptMessage {
 
     /** One less; any thread of a loop. */
     public void done(LoopJournal here) {
-        if ((int) open.decrementAndGet() == 0) {
-            here.runOn(home, countsInWhole ? this::written : whenSafe);
+        if ((int) open.decrementAndGet() == 0 && !complete) {
+            here.runOn(home, countsInWhole ? this::written : this::safe);
+        }
+    }
+
+    private void safe() {
+        Runnable action = whenSafe;
+        whenSafe = null;
+        if (action != null) {
+            action.run();
         }
     }
 
@@ -156,7 +166,7 @@ public final class KeptMessage {
             all = waiters == null ? List.of() : waiters;
             waiters = null;
         }
-        whenSafe.run();
+        safe();
         all.forEach(waiter -> home.runOn(waiter.loop(), waiter.action()));
     }
 

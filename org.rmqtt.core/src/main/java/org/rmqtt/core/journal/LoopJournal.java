@@ -93,7 +93,7 @@ public final class LoopJournal {
         writeSoon();
     }
 
-    /** A session of this loop is kept from now on; before messages are routed to it. */
+    /** A session of this loop is kept from now on; before messages are routed to it, on any thread. */
     public void hasSessions() {
         node.hasSessions(loop.index());
     }
@@ -139,17 +139,21 @@ public final class LoopJournal {
         young = new ArrayList<>();
     }
 
+    /** Clients are not waited for any longer: what they have not acknowledged goes into the next write. */
+    public void hasten() {
+        ageOnce();
+        ageOnce();
+    }
+
     /** The same as {@link #whenKept}, for what clients were waited for, too. */
     public void whenAllKept(Runnable action) {
-        ageOnce();
-        ageOnce();
+        hasten();
         whenKept(action);
     }
 
     /** Gives the journal all that there is, whether it is busy or not. */
     public void appendAll() {
-        ageOnce();
-        ageOnce();
+        hasten();
         append();
         writeSoon();
     }

@@ -24,6 +24,7 @@ final class InLane {
     private long last;
     private long accepted;
     private long acknowledged;
+    private long marked;
     private boolean ackScheduled;
 
     /** The items up to a number, until all loops and nodes that have them to take them have done so. */
@@ -80,6 +81,15 @@ final class InLane {
         return waiting.isEmpty() && acknowledged == last;
     }
 
+    void mark() {
+        marked = last;
+    }
+
+    /** Whether all is acknowledged that had been taken at the {@link #mark}. */
+    boolean hasAcknowledgedMark() {
+        return acknowledged >= marked;
+    }
+
     void onFrame(Frame frame) {
         if (frame.senderIncarnation < senderIncarnation || frame.receiverIncarnation < receiverIncarnation) {
             return;
@@ -91,6 +101,7 @@ final class InLane {
             last = 0;
             accepted = 0;
             acknowledged = 0;
+            marked = 0;
             waiting.clear();
             accepting.clear();
         }

@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.Keeping;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
@@ -12,6 +13,8 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.routing.SharedGroup;
+import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.ItemProto;
@@ -89,7 +92,7 @@ final class Intake {
                 return deliverOwed(message, goneAt, adopted.getRoutedAt(), acceptance);
             }
             case PICK -> {
-                return takePick(node, lane, item.getPick(), acceptance);
+                return takePick(node, lane, item.getPick(), item.getIndex(), acceptance);
             }
             case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
             case SESSION -> hub.items().onSession(node, item.getSession(), lanes.delivery());
@@ -105,7 +108,7 @@ final class Intake {
                 Message message =
                         WireMessages.decode(item.getFollow().getEntry().getMessage());
                 lanes.delivery().keeping().aside(message, acceptance::open, acceptance::settle, () -> hub.items()
-                        .onFollow(item.getFollow(), message, lanes.delivery()));
+                        .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
             }
             default -> LOG.warn("node {} sent an item of a kind that is not known here", node);
         }
@@ -121,10 +124,15 @@ final class Intake {
         return delivery.lastLoops();
     }
 
-    private long takePick(long node, int lane, PickProto pick, InLane.Acceptance acceptance)
+    private long takePick(long node, int lane, PickProto pick, long index, InLane.Acceptance acceptance)
             throws InvalidProtocolBufferException {
         Message message = WireMessages.decode(pick.getMessage());
-        LocalSubscription chosen = hub.subscription(pick.getClientId(), pick.getFilter());
+        SharedGroup.Member member = hub.member(pick.getClientId(), pick.getFilter());
+        if (pick.getKept() == 0 && message.qos() != QoS.AT_MOST_ONCE && hasMoved(member, index)) {
+            // the sender hears of that before this counts as accepted, and lets the message follow
+            return 0;
+        }
+        LocalSubscription chosen = member == null ? null : member.local();
         boolean isRepeated = chosen != null && !lanes.isFirst(message, pick.getFilter());
         if (chosen != null && !isRepeated) {
             LocalClient client = chosen.client();
@@ -137,7 +145,7 @@ final class Intake {
             return 1L << client.loop().index() & ~(1L << lanes.loop().index());
         }
         if (!isRepeated && pick.getHops() < MAX_HOPS) {
-            Ticket ticket = new Ticket();
+            Ticket ticket = Ticket.relayed();
             ticket.add();
             acceptance.open();
             rerouting.giveAgain(message, pick, ticket, pick.getHops() + 1);
@@ -150,6 +158,12 @@ final class Intake {
             lanes.settled(new Share(null, node, lane, pick.getKept()));
         }
         return 0;
+    }
+
+    /** Whether a member's session has copies, and has left this node since it was picked at an index. */
+    private static boolean hasMoved(SharedGroup.Member member, long index) {
+        InboxPlace place = member == null ? null : member.client().inbox();
+        return place != null && place.id() <= index && (member.local() == null || place.term() > index);
     }
 
     private void settled(SettledProto settled) {

@@ -15,13 +15,13 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -31,7 +31,6 @@ import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
-import org.rmqtt.wire.QueuedProto;
 import org.rmqtt.wire.RetainedProto;
 
 /** The lanes of one loop to all other nodes, and the lanes of other nodes that this loop serves. Confined to the loop. */
@@ -124,10 +123,10 @@ public final class LaneSet implements Forwarder {
     // ---- sending
 
     @Override
-    public void forward(Message message, long nodeId, long index, Ticket ticket) {
+    public void forward(Message message, long nodeId, long index, Ticket ticket, boolean isKept) {
         OutLane lane = laneFor(message, nodeId);
         if (lane != null) {
-            add(lane, null, index, message, null, ticket);
+            add(lane, new Outgoing(null, index, message, null, ticket, null, isKept, null, null));
             counters.add(Counter.FORWARDED);
         }
     }
@@ -138,7 +137,8 @@ public final class LaneSet implements Forwarder {
         if (lane == null) {
             return;
         }
-        boolean isKept = message.qos() != QoS.AT_MOST_ONCE;
+        boolean hasCopies = member.hasCopies();
+        boolean isKept = message.qos() != QoS.AT_MOST_ONCE && !hasCopies;
         PickProto pick = PickProto.newBuilder()
                 .setMessage(WireMessages.encode(message))
                 .setClientId(member.clientId())
@@ -151,24 +151,17 @@ public final class LaneSet implements Forwarder {
                                 : 0)
                 .build();
         ItemProto item = ItemProto.newBuilder().setIndex(index).setPick(pick).build();
-        add(lane, item.toByteArray(), index, message, pick, ticket);
+        add(lane, new Outgoing(item.toByteArray(), index, message, pick, ticket, null, hasCopies, null, null));
         counters.add(Counter.FORWARDED);
     }
 
     @Override
     public void give(Message message, SharedGroup.Member member, long index, Ticket ticket) {
-        SubscriptionOptions options = member.options();
-        if (options.qos() == QoS.AT_MOST_ONCE) {
-            return;
+        ItemProto item = MovedClient.follow(member.clientId(), index, message, member.filter(), member.options());
+        NodeRef to = member.local() == null ? lifeOf(hub.lastKnown(member.nodeId())) : hub.own();
+        if (item != null && to != null) {
+            rerouting.give(to, item, message, ticket);
         }
-        QueuedProto.Builder entry = QueuedMessages.encode(
-                message,
-                options.qos().min(message.qos()),
-                options.retainAsPublished() && message.retain(),
-                options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()},
-                new Share(member.filter()));
-        ItemProto item = MovedClient.follow(member.clientId(), index, entry);
-        rerouting.give(member.client().owner(), item, message, ticket);
     }
 
     @Override
@@ -186,7 +179,7 @@ public final class LaneSet implements Forwarder {
         }
         byte[] item = Items.retained(retained, index);
         for (NodeRef peer : hub.peers()) {
-            add(lane(peer), item, index, null, null, ticket);
+            add(openLane(lifeOf(peer)), new Outgoing(item, index, null, null, ticket, null));
         }
     }
 
@@ -196,19 +189,23 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
-    public void offer(Message message, Ticket ticket) {
-        rerouting.offer(message, ticket);
+    public void offer(Message message, long[] nodeIds, long index, Ticket ticket) {
+        long who = hub.hasTaken(message.number()) ? LocalClient.WHOEVER_CAME_LATER : LocalClient.WHOEVER;
+        delivery.deliverOwed(message, who, index);
+        byte[] item = Items.adopted(message, 0, index, index);
+        for (long nodeId : nodeIds) {
+            OutLane lane = laneFor(message, nodeId);
+            if (lane != null) {
+                add(lane, new Outgoing(item, index, message, null, ticket, null, true, null, null));
+            }
+        }
     }
 
     /** Sends something that is no message; it is not dropped when the lane is full. */
     public void send(long nodeId, ItemProto item, Ticket ticket, Runnable onGone) {
         NodeRef peer = hub.peer(nodeId);
         if (peer != null) {
-            if (ticket != null) {
-                ticket.add();
-            }
-            lane(peer).add(new Outgoing(item.toByteArray(), item.getIndex(), null, null, ticket, onGone));
-            scheduleFlush();
+            add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null, null, ticket, onGone));
         } else if (onGone != null) {
             onGone.run();
         }
@@ -246,7 +243,7 @@ public final class LaneSet implements Forwarder {
                 lane = newLane(peer, numbers + loop().index());
                 lanes.put(nodeId, lane);
             }
-            lane.add(new Outgoing(item.toByteArray(), item.getIndex(), null, null, null, null, null, taken));
+            lane.add(new Outgoing(item.toByteArray(), item.getIndex(), null, null, null, null, false, null, taken));
             scheduleFlush();
         }
     }
@@ -265,33 +262,40 @@ public final class LaneSet implements Forwarder {
 
     /** Sends a message for one client to its new node. */
     void follow(NodeRef to, ItemProto item, Message message, Ticket ticket) {
-        if (ticket != null) {
-            ticket.add();
-        }
-        lane(to).add(new Outgoing(
-                item.toByteArray(),
-                item.getIndex(),
-                message,
-                null,
-                ticket,
-                null,
-                item.getFollow().getClientId(),
-                null));
-        scheduleFlush();
+        // no news is looked at here: that of a later move would come before the rest of what follows the client now
+        add(
+                openLane(to),
+                new Outgoing(
+                        item.toByteArray(),
+                        item.getIndex(),
+                        message,
+                        null,
+                        ticket,
+                        null,
+                        true,
+                        item.getFollow().getClientId(),
+                        null));
     }
 
-    private OutLane laneFor(Message message, long nodeId) {
-        NodeRef peer = hub.lastKnown(nodeId);
-        if (peer == null) {
-            return null;
-        }
+    /** The life of another node that this loop sends to, by the last one that is known; null for null. */
+    private NodeRef lifeOf(NodeRef peer) {
         // a life that is over: onGone comes to this loop after what was routed by the old table
         for (News each : news) {
             for (GoneNode next : each.gone()) {
-                peer = next.node().id() == nodeId ? next.node() : peer;
+                if (peer != null && next.node().id() == peer.id()) {
+                    return next.node();
+                }
             }
         }
-        OutLane lane = lane(peer);
+        return peer;
+    }
+
+    private OutLane laneFor(Message message, long nodeId) {
+        NodeRef peer = lifeOf(hub.lastKnown(nodeId));
+        if (peer == null) {
+            return null;
+        }
+        OutLane lane = openLane(peer);
         if (lane.isFull() && message.qos() == QoS.AT_MOST_ONCE) {
             counters.add(Counter.DROPPED_LANE_FULL);
             return null;
@@ -301,9 +305,14 @@ public final class LaneSet implements Forwarder {
 
     private OutLane lane(NodeRef peer) {
         OutLane lane = out.get(peer.id());
-        if (lane != null && lane.peer().incarnation() < peer.incarnation() && catchUp()) {
-            lane = out.get(peer.id());
+        if (lane != null && lane.peer().incarnation() < peer.incarnation()) {
+            catchUp();
         }
+        return openLane(peer);
+    }
+
+    private OutLane openLane(NodeRef peer) {
+        OutLane lane = out.get(peer.id());
         if (lane != null && lane.peer().incarnation() < peer.incarnation()) {
             routeAgain(out.remove(peer.id()));
             lane = out.get(peer.id());
@@ -328,6 +337,7 @@ public final class LaneSet implements Forwarder {
      * as they were; what nodes have not acknowledged that have gone meanwhile is routed again.
      */
     void rejoin() {
+        delivery.catchUp();
         for (OutLane lane : List.copyOf(out.values())) {
             if (lane.peer().equals(hub.peer(lane.peer().id()))) {
                 lane.goOn();
@@ -345,14 +355,14 @@ public final class LaneSet implements Forwarder {
 
     /** Sends a message to a node that is up, to be acknowledged before the ticket is done. */
     void add(NodeRef peer, byte[] item, long index, Message message, Ticket ticket) {
-        add(lane(peer), item, index, message, null, ticket);
+        add(lane(peer), new Outgoing(item, index, message, null, ticket, null));
     }
 
-    private void add(OutLane lane, byte[] item, long index, Message message, PickProto pick, Ticket ticket) {
-        if (ticket != null) {
-            ticket.add();
+    private void add(OutLane lane, Outgoing item) {
+        if (item.ticket() != null) {
+            item.ticket().add();
         }
-        lane.add(new Outgoing(item, index, message, pick, ticket, null));
+        lane.add(item);
         scheduleFlush();
     }
 
@@ -403,6 +413,16 @@ public final class LaneSet implements Forwarder {
         return in.values().stream().allMatch(InLane::isIdle);
     }
 
+    /** Notes how much other nodes have sent so far. */
+    public void mark() {
+        in.values().forEach(InLane::mark);
+    }
+
+    /** Whether they know of that much that it is taken. */
+    public boolean hasAcknowledgedMark() {
+        return in.values().stream().allMatch(InLane::hasAcknowledgedMark);
+    }
+
     /** Adds what the lanes have to the sums of their nodes. */
     void addTo(Streams streams) {
         long now = System.nanoTime();
@@ -430,7 +450,7 @@ public final class LaneSet implements Forwarder {
             hub.whenApplied(frame.applied, loop(), () -> onAcknowledged(peer, number, frame));
             return;
         }
-        catchUp();
+        delivery.catchUp();
         OutLane lane = lanes(number).get(peer.id());
         if (lane != null && lane.peer().equals(peer) && lane.stream() == frame.stream) {
             lane.acknowledged(frame.acknowledged, frame.settles, frame.applied);
@@ -545,6 +565,7 @@ public final class LaneSet implements Forwarder {
         kept.takeOf(gone);
         OutLane lane = out.computeIfAbsent(gone.id(), id -> newLane(gone));
         if (lane.peer().equals(gone)) {
+            lane.left();
             byte[] item = Items.left(leftAt, hub.laneCount()).toByteArray();
             lane.add(new Outgoing(item, leftAt, null, null, null, null));
             scheduleFlush();

@@ -5,7 +5,9 @@ import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.Subscription;
 import org.rmqtt.wire.FollowProto;
@@ -50,6 +52,29 @@ public record MovedClient(
                 index,
                 QueuedMessages.encode(
                         message, qos.min(message.qos()), retain && message.retain(), QueuedMessages.ids(ids), null));
+    }
+
+    /** The same for a message for which the client was picked by a shared subscription, as subscribed. */
+    ItemProto follow(Message message, String sharedFilter) {
+        return subscriptions.stream()
+                .filter(each -> each.text().equals(sharedFilter))
+                .findAny()
+                .map(each -> follow(clientId, index, message, each.filter(), each.options()))
+                .orElse(null);
+    }
+
+    /** A message for one member of a shared group; null if it gets that with QoS 0. */
+    static ItemProto follow(
+            String clientId, long index, Message message, TopicFilter filter, SubscriptionOptions options) {
+        QoS qos = options.qos().min(message.qos());
+        int[] ids = options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()};
+        return qos == QoS.AT_MOST_ONCE
+                ? null
+                : follow(
+                        clientId,
+                        index,
+                        QueuedMessages.encode(
+                                message, qos, options.retainAsPublished() && message.retain(), ids, new Share(filter)));
     }
 
     /**

@@ -16,8 +16,8 @@ import org.rmqtt.wire.FrameProto;
  * What one loop sends to one life of another node: numbered items in frames of what waits, sent again after a loss until
  * they are acknowledged. Confined to the loop.
  *
- * <p>A node that has not acknowledged anything for the failure detection time is suspected: publishers do not wait for it
- * any longer, and what is sent to it stays in this bounded buffer.
+ * <p>A node that has not acknowledged anything for the failure detection time is suspected: publishers wait for it only with
+ * what is for sessions with copies, and what is sent to it stays in this bounded buffer.
  */
 final class OutLane {
     /** From this many items or bytes under way publishers are not read, and QoS 0 messages are dropped. */
@@ -51,6 +51,7 @@ final class OutLane {
     private long probeNanos;
     private long resendAfterNanos = FIRST_RESEND_NANOS;
     private boolean suspected;
+    private boolean hasLeft;
     /** Whether the network has not taken what waits. */
     private boolean blocked;
 
@@ -104,7 +105,7 @@ final class OutLane {
         if (isEmpty()) {
             progressNanos = System.nanoTime();
         }
-        unsent.add(suspected ? item.released() : item);
+        unsent.add(suspected ? released(item) : item);
         weigh(item.size());
         if (unsent.size() == hub.settings().batchSize()) {
             // a full frame does not wait for the end of the turn: its messages are still in the caches;
@@ -207,11 +208,20 @@ final class OutLane {
         }
     }
 
-    private static void release(Deque<Outgoing> items) {
-        int size = items.size();
-        for (int i = 0; i < size; i++) {
-            items.add(items.poll().released());
+    private void release(Deque<Outgoing> items) {
+        for (int left = items.size(); left > 0; left--) {
+            items.add(released(items.poll()));
         }
+    }
+
+    private Outgoing released(Outgoing item) {
+        return item.isAwaited() && !hasLeft ? item : item.released();
+    }
+
+    /** The node has left: what was for sessions with copies has followed them, and waits no longer than anything else. */
+    void left() {
+        hasLeft = true;
+        suspected = false;
     }
 
     /** This node begins a new life, in which acknowledgements of the one before do not count. */

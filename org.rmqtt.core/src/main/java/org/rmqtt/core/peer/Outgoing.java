@@ -15,6 +15,7 @@ import org.rmqtt.wire.PickProto;
  * @param pick the member of a shared group that the message is for, or null
  * @param ticket settled when the node has accepted it, or null
  * @param onGone run if the node dies before it has accepted it, or null
+ * @param isKept whether it is for a session with copies, so that the ticket waits also for a node that is suspected
  * @param only the client that the message is for, or null
  * @param taken gets the index that the node had applied when it accepted this, or null
  */
@@ -25,13 +26,14 @@ record Outgoing(
         PickProto pick,
         Ticket ticket,
         Runnable onGone,
+        boolean isKept,
         String only,
         LongConsumer taken) {
     private static final int OVERHEAD = 64;
 
-    /** Something that is not for one client alone. */
+    /** Something that no session keeps. */
     Outgoing(byte[] bytes, long index, Message message, PickProto pick, Ticket ticket, Runnable onGone) {
-        this(bytes, index, message, pick, ticket, onGone, null, null);
+        this(bytes, index, message, pick, ticket, onGone, false, null, null);
     }
 
     /** About how many bytes it takes, here and in a frame. */
@@ -44,10 +46,15 @@ record Outgoing(
         return OVERHEAD + Weight.of(message);
     }
 
+    /** Whether its publisher must not be acknowledged before the node has accepted it. */
+    boolean isAwaited() {
+        return isKept && ticket != null && !ticket.isRelayed();
+    }
+
     /** The same without anybody who waits for it. */
     Outgoing released() {
         settle();
-        return new Outgoing(bytes, index, message, pick, null, onGone, only, taken);
+        return new Outgoing(bytes, index, message, pick, null, onGone, false, only, taken);
     }
 
     void settle() {

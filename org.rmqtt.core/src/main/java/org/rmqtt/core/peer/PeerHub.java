@@ -22,8 +22,8 @@ import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
-import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
+import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.StateObserver;
@@ -138,17 +138,12 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     /** This node is part of a cluster with these nodes up; while nothing is applied. */
     public void join(NodeRef newOwn, Collection<NodeRef> up) {
-        boolean newLife = !newOwn.equals(own);
         own = newOwn;
-        peers.clear();
-        known.clear();
-        up.forEach(this::add);
+        know(up);
         reports.retain(peers.keySet());
         forEachLoop(set -> {
             set.delivery().setForwarder(set);
-            if (newLife) {
-                set.rejoin();
-            }
+            set.rejoin();
         });
         waits.reached(applied());
     }
@@ -162,8 +157,18 @@ public final class PeerHub implements PeerListener, StateObserver {
     }
 
     /** Clients have gone to other nodes while this one did not see it; before anything is routed by the new table. */
-    public void haveMoved(List<MovedClient> clients) {
+    public void haveMoved(List<MovedClient> clients, Collection<NodeRef> up) {
         tell(clients, List.of());
+        know(up);
+    }
+
+    /** Loops may route meanwhile: who stays up is never missing. */
+    private void know(Collection<NodeRef> up) {
+        up.forEach(this::add);
+        peers.remove(ownId());
+        known.remove(ownId());
+        peers.values().retainAll(up);
+        known.values().retainAll(up);
     }
 
     private void tell(List<MovedClient> moved, List<GoneNode> gone) {
@@ -411,7 +416,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         return retainer.apply(message);
     }
 
-    LocalSubscription subscription(String clientId, String filterText) {
+    SharedGroup.Member member(String clientId, String filterText) {
         TopicFilter filter = TopicFilter.parse(filterText).orElse(null);
         return filter == null ? null : routing.current().member(filter, clientId);
     }

@@ -45,7 +45,7 @@ public interface PeerItems {
     void onContents(long fromNode, ContentsProto contents, LoopDelivery delivery);
 
     /** A message that the node before of a client has not acknowledged; on the lane's loop. */
-    void onFollow(FollowProto follow, Message message, LoopDelivery delivery);
+    void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery);
 
     /** A sign of life; on a network thread. */
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied);

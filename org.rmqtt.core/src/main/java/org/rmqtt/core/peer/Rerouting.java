@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.delivery.AwaitedMessages;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
@@ -57,40 +58,52 @@ final class Rerouting {
      */
     void follow(MovedClient client, OutLane lane) {
         if (client.from().id() == hub.ownId()) {
-            delivery.keeping()
-                    .forEachLocal(
-                            client.clientId(),
-                            client::wasAt,
-                            (message, only, ticket) -> follow(client, again(client, message, only), message, ticket));
-        } else if (lane != null && lane.peer().equals(client.from())) {
+            delivery.keeping().awaited().forEach(each -> follow(client, each));
+        } else if (lane != null) {
             for (Outgoing item : lane.unacknowledged()) {
-                boolean isMeant = item.only() == null
-                        ? client.wasAt(item.index())
-                        : item.only().equals(client.clientId());
-                if (item.message() != null && item.pick() == null && isMeant) {
+                if (item.message() != null) {
                     follow(client, again(client, item), item.message(), item.ticket());
                 }
             }
         }
     }
 
+    private void follow(MovedClient client, AwaitedMessages.Awaited local) {
+        Message message = local.message();
+        if (local.only() != null) {
+            follow(client, again(client, local.only()), message, local.ticket());
+        } else if (client.wasAt(local.index())) {
+            follow(client, client.follow(message), message, local.ticket());
+        }
+        for (SharedPick pick : local.picks()) {
+            if (pick.clientId().equals(client.clientId())) {
+                follow(client, client.follow(message, pick.filter()), message, local.ticket());
+            }
+        }
+    }
+
     /** What goes to the new node for an item of the one before; null if that is nothing. */
     private static ItemProto again(MovedClient client, Outgoing item) {
-        if (item.only() == null || item.bytes() == null) {
-            return client.follow(item.message());
+        if (item.pick() != null) {
+            return item.pick().getClientId().equals(client.clientId())
+                    ? client.follow(item.message(), item.pick().getFilter())
+                    : null;
+        }
+        if (item.only() == null) {
+            return client.wasAt(item.index()) ? client.follow(item.message()) : null;
         }
         try {
-            return again(client, item.message(), ItemProto.parseFrom(item.bytes()));
+            return item.only().equals(client.clientId()) ? again(client, ItemProto.parseFrom(item.bytes())) : null;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("an item of this node cannot be read", e);
         }
     }
 
-    private static ItemProto again(MovedClient client, Message message, ItemProto only) {
-        // one that has followed its client before goes on as it came, by whatever subscription that was
-        return only == null
-                ? client.follow(message)
-                : only.toBuilder().setIndex(client.index()).build();
+    /** One that has followed its client before goes on as it came, by whatever subscription that was. */
+    private static ItemProto again(MovedClient client, ItemProto only) {
+        return only.getFollow().getClientId().equals(client.clientId())
+                ? only.toBuilder().setIndex(client.index()).build()
+                : null;
     }
 
     private void follow(MovedClient client, ItemProto item, Message message, Ticket ticket) {
@@ -103,7 +116,7 @@ final class Rerouting {
     void give(NodeRef to, ItemProto item, Message message, Ticket ticket) {
         if (to.id() == hub.ownId()) {
             delivery.keeping().local(message, ticket == null ? new Ticket() : ticket, item, () -> hub.items()
-                    .onFollow(item.getFollow(), message, delivery));
+                    .onFollow(item.getFollow(), item.getIndex(), message, delivery));
         } else {
             lanes.follow(to, item, message, ticket);
         }
@@ -140,17 +153,6 @@ final class Rerouting {
             messages.sort(Comparator.comparingLong(item -> item.message().number() - any));
         }
         return messages;
-    }
-
-    /** Offers a message to everybody who has not had it, here and on all other nodes. */
-    void offer(Message message, Ticket ticket) {
-        long now = hub.applied();
-        long who = hub.hasTaken(message.number()) ? LocalClient.WHOEVER_CAME_LATER : LocalClient.WHOEVER;
-        delivery.deliverOwed(message, who, now);
-        byte[] again = Items.adopted(message, 0, now, now);
-        for (NodeRef peer : hub.peers()) {
-            lanes.add(peer, again, now, message, ticket);
-        }
     }
 
     /** Gives a message to those who were to have it from another node, here and on nodes that have come to an index. */

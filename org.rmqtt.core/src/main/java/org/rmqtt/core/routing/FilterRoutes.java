@@ -22,6 +22,11 @@ public interface FilterRoutes extends LocalSubscribers {
         return NO_NODES;
     }
 
+    /** Whether one of the subscribers at another node has a persistent session. */
+    default boolean isPersistentAt(long nodeId) {
+        return false;
+    }
+
     /** The shared group of a name, if these are the routes of a filter, which is without any prefix; else null. */
     default SharedGroup group(String filter, String name) {
         return null;

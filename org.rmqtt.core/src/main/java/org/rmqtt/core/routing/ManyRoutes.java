@@ -11,13 +11,18 @@ import org.rmqtt.api.mqtt.Message;
  */
 final class ManyRoutes implements FilterRoutes {
 
+    private static final RemoteNode[] NO_REMOTES = {};
+    private static final int[] NO_COUNTS = {};
+
     private final String filter;
     private volatile LocalSubscribers local;
     private volatile SharedGroup[] groups = NO_GROUPS;
     private volatile long[] remoteNodes = NO_NODES;
 
-    /** How many subscribers each of those nodes has; null when it is one each. */
-    private int[] remoteCounts;
+    /** The kinds of subscribers that those nodes have, and how many of each. */
+    private volatile RemoteNode[] remotes = NO_REMOTES;
+
+    private int[] remoteCounts = NO_COUNTS;
 
     ManyRoutes(String filter) {
         this.filter = filter;
@@ -108,62 +113,45 @@ final class ManyRoutes implements FilterRoutes {
         }
     }
 
-    /**
-     * Adds a subscriber of another node.
-     *
-     * @param node the id of the node, alone in an array that nobody changes
-     */
-    void addRemote(long[] node) {
-        long[] nodes = remoteNodes;
-        int known = find(nodes, node[0]);
-        if (known >= 0) {
-            if (remoteCounts == null) {
-                remoteCounts = new int[nodes.length];
-                Arrays.fill(remoteCounts, 1);
-            }
-            remoteCounts[known]++;
-            return;
-        }
-        int count = nodes.length;
-        if (remoteCounts != null) {
-            remoteCounts = Arrays.copyOf(remoteCounts, count + 1);
-            remoteCounts[count] = 1;
-        }
-        if (count == 0) {
-            remoteNodes = node;
-        } else {
-            long[] grown = Arrays.copyOf(nodes, count + 1);
-            grown[count] = node[0];
-            remoteNodes = grown;
-        }
-    }
-
-    void removeRemote(long nodeId) {
-        long[] nodes = remoteNodes;
-        int place = find(nodes, nodeId);
+    /** Adds a subscriber of another node. */
+    void addRemote(RemoteNode node) {
+        int place = Arrays.asList(remotes).indexOf(node);
         if (place < 0) {
-            return;
+            place = remotes.length;
+            RemoteNode[] grown = Arrays.copyOf(remotes, place + 1);
+            grown[place] = node;
+            setRemotes(grown);
         }
-        if (remoteCounts != null && --remoteCounts[place] > 0) {
-            return;
-        }
-        int last = nodes.length - 1;
-        long[] shrunk = nodes.clone();
-        shrunk[place] = shrunk[last];
-        if (remoteCounts != null) {
-            remoteCounts[place] = remoteCounts[last];
-            remoteCounts = last == 0 ? null : Arrays.copyOf(remoteCounts, last);
-        }
-        remoteNodes = last == 0 ? NO_NODES : Arrays.copyOf(shrunk, last);
+        remoteCounts[place]++;
     }
 
-    private static int find(long[] nodes, long nodeId) {
-        for (int i = 0; i < nodes.length; i++) {
-            if (nodes[i] == nodeId) {
-                return i;
+    void removeRemote(RemoteNode node) {
+        int place = Arrays.asList(remotes).indexOf(node);
+        if (place >= 0 && --remoteCounts[place] == 0) {
+            int last = remotes.length - 1;
+            RemoteNode[] shrunk = remotes.clone();
+            shrunk[place] = shrunk[last];
+            remoteCounts[place] = remoteCounts[last];
+            setRemotes(Arrays.copyOf(shrunk, last));
+        }
+    }
+
+    private void setRemotes(RemoteNode[] all) {
+        remotes = all;
+        remoteCounts = Arrays.copyOf(remoteCounts, all.length);
+        remoteNodes = all.length == 1
+                ? all[0].remoteNodes()
+                : Arrays.stream(all).mapToLong(RemoteNode::id).distinct().toArray();
+    }
+
+    @Override
+    public boolean isPersistentAt(long nodeId) {
+        for (RemoteNode each : remotes) {
+            if (each.isPersistentAt(nodeId)) {
+                return true;
             }
         }
-        return -1;
+        return false;
     }
 
     SharedGroup group(String name) {

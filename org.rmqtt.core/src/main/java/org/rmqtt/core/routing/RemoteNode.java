@@ -4,12 +4,24 @@ import java.util.List;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 
-/** The one subscriber of a filter is a client of another node. There is one object for each node. */
+/** The one subscriber of a filter is a client of another node. There are two objects for each node. */
 final class RemoteNode implements FilterRoutes {
     private final long[] nodes;
 
-    RemoteNode(long nodeId) {
+    private final boolean isPersistent;
+
+    RemoteNode(long nodeId, boolean isPersistent) {
         this.nodes = new long[] {nodeId};
+        this.isPersistent = isPersistent;
+    }
+
+    long id() {
+        return nodes[0];
+    }
+
+    @Override
+    public boolean isPersistentAt(long nodeId) {
+        return isPersistent && nodeId == id();
     }
 
     @Override

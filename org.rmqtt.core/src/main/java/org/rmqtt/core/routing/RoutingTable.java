@@ -27,7 +27,8 @@ public final class RoutingTable implements StateObserver {
     private final int loops;
     private final Function<String, LocalClient> localClients;
     private final FilterTree<FilterRoutes> tree = new FilterTree<>();
-    private final Map<Long, RemoteNode> remotes = new HashMap<>();
+    private final Map<Long, RemoteNode> cleanRemotes = new HashMap<>();
+    private final Map<Long, RemoteNode> persistentRemotes = new HashMap<>();
     private final LongAdder filters = new LongAdder();
     private final LongAdder subscriptions = new LongAdder();
     private final LongAdder sharedSubscriptions = new LongAdder();
@@ -64,24 +65,18 @@ public final class RoutingTable implements StateObserver {
         lastGain = index;
     }
 
-    /** The subscription of a client of this node to a shared filter, or null; any thread. */
-    public LocalSubscription member(TopicFilter filter, String clientId) {
+    /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */
+    public SharedGroup.Member member(TopicFilter filter, String clientId) {
         FilterRoutes routes = tree.get(filter.filter());
         SharedGroup group = routes == null ? null : routes.group(filter.filter(), filter.group());
-        if (group != null) {
-            for (SharedGroup.Member member : group.members()) {
-                if (member.local() != null && member.clientId().equals(clientId)) {
-                    return member.local();
-                }
-            }
-        }
-        return null;
+        return group == null ? null : group.member(clientId);
     }
 
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
     public boolean has(LocalClient client, TopicFilter filter) {
         if (filter.isShared()) {
-            return member(filter, client.clientId()) != null;
+            SharedGroup.Member member = member(filter, client.clientId());
+            return member != null && member.local() != null;
         }
         FilterRoutes routes = tree.get(filter.filter());
         return routes != null && routes.has(client, filter.text());
@@ -133,6 +128,16 @@ public final class RoutingTable implements StateObserver {
         if (moving) {
             moving = false;
             stamp.incrementAndGet();
+        }
+    }
+
+    /** Does something quick while readers wait as if clients moved: who finds this table meanwhile finds all of it done. */
+    public void whileMoving(Runnable action) {
+        startMoving();
+        try {
+            action.run();
+        } finally {
+            end(index);
         }
     }
 
@@ -212,7 +217,14 @@ public final class RoutingTable implements StateObserver {
 
     private FilterRoutes alone(ClientRecord client, Subscription subscription) {
         long node = client.owner().id();
-        return node == ownNode ? localRoute(client, subscription) : remotes.computeIfAbsent(node, RemoteNode::new);
+        if (node == ownNode) {
+            return localRoute(client, subscription);
+        }
+        RemoteNode remote = client.expirySeconds() > 0
+                ? persistentRemotes.computeIfAbsent(node, id -> new RemoteNode(id, true))
+                : cleanRemotes.computeIfAbsent(node, id -> new RemoteNode(id, false));
+        subscription.setRoute(remote);
+        return remote;
     }
 
     /** The routes of a filter with room for more than one subscriber. */
@@ -224,7 +236,7 @@ public final class RoutingTable implements StateObserver {
         if (known instanceof LocalSubscription local) {
             many.addLocal(local, loops);
         } else {
-            many.addRemote(known.remoteNodes());
+            many.addRemote((RemoteNode) known);
         }
         tree.put(filter, many);
         version++;
@@ -283,7 +295,7 @@ public final class RoutingTable implements StateObserver {
                 if (oldRoute instanceof LocalSubscription local) {
                     many.removeLocal(local);
                 } else {
-                    many.removeRemote(oldOwner.id());
+                    many.removeRemote((RemoteNode) oldRoute);
                 }
             } else {
                 tree.put(filter, alone(client, subscription));
@@ -303,7 +315,7 @@ public final class RoutingTable implements StateObserver {
             routes.groupOrNew(filter.group())
                     .put(new SharedGroup.Member(client, client.owner().id(), local, filter, subscription.options()));
         } else if (local == null) {
-            routes.addRemote(route.remoteNodes());
+            routes.addRemote((RemoteNode) route);
         } else {
             routes.addLocal(local, loops);
         }
@@ -333,7 +345,7 @@ public final class RoutingTable implements StateObserver {
         } else if (subscription.route() instanceof LocalSubscription local) {
             routes.removeLocal(local);
         } else {
-            routes.removeRemote(client.owner().id());
+            routes.removeRemote((RemoteNode) subscription.route());
         }
     }
 }

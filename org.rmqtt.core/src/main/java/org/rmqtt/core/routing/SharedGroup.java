@@ -36,6 +36,11 @@ public final class SharedGroup {
             return client.clientId();
         }
 
+        /** Whether its session has copies: it goes with the client then, and knows which messages it has had. */
+        public boolean hasCopies() {
+            return client.inbox() != null;
+        }
+
         /** Whether it has a connection, as far as this node knows. */
         public boolean isOnline() {
             return local == null ? client.isOnline() : local.client().isOnline();

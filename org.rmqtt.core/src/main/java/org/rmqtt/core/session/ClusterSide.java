@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
 
 /** What sessions ask of a cluster, if there is one. Any thread. */
@@ -15,6 +17,11 @@ public final class ClusterSide {
 
     private static final long HANDOVER_MILLIS = 10_000;
 
+    /** A node that has been without its cluster for so long is not just being updated. */
+    private static final long LEFT_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    private volatile Set<String> leftBehind = Set.of();
+    private volatile long leftNanos;
     private volatile boolean subscribeAckAll;
     private volatile long handoverMillis = HANDOVER_MILLIS;
     private volatile Everywhere everywhere = Everywhere.HERE;
@@ -64,5 +71,16 @@ public final class ClusterSide {
     /** Who knows what other nodes have applied. */
     public Everywhere everywhere() {
         return everywhere;
+    }
+
+    /** This node has left its cluster, which has the sessions of these clients; none when it is back. */
+    public void setLeftBehind(Set<String> clientIds) {
+        leftNanos = System.nanoTime();
+        leftBehind = clientIds;
+    }
+
+    /** Whether the cluster that this node has just left has a client's session: a new one here would take its place. */
+    public boolean isLeftBehind(String clientId) {
+        return leftBehind.contains(clientId) && System.nanoTime() - leftNanos < LEFT_NANOS;
     }
 }

@@ -7,10 +7,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.copies.CopiedEntry;
 import org.rmqtt.core.copies.CopiedShelf;
@@ -25,13 +25,13 @@ import org.rmqtt.core.journal.KeptMessage;
 import org.rmqtt.core.journal.Shelf;
 import org.rmqtt.core.journal.StoredContent;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptPickProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReceivedProto;
 import org.rmqtt.wire.KeptSentProto;
-import org.rmqtt.wire.MessageProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -264,18 +264,20 @@ final class CopiedRecords implements SessionRecords {
         List<Found> messages = new ArrayList<>();
         List<CopiedEntry> released = new ArrayList<>();
         KeptSentProto lastSent = null;
+        Map<Integer, Long> withClient = new HashMap<>();
+        records.stream()
+                .map(StoredRecord::record)
+                .filter(KeptProto::hasReleased)
+                .map(KeptProto::getReleased)
+                .forEach(each -> withClient.put(each.getPacketId(), each.getNumber()));
         for (StoredRecord stored : records) {
             KeptProto proto = stored.record();
             switch (proto.getKindCase()) {
-                case ENTRY -> add(messages, stored, proto.getEntry());
+                case ENTRY -> add(messages, stored, withClient);
                 case RELEASED -> {
                     released.add(CopiedEntry.released(
-                            inbox,
-                            keeping().journal(),
-                            proto.getReleased(),
-                            inbox.restore(stored),
-                            stored.isUnsure(),
-                            taken::add));
+                            inbox, keeping().journal(), proto.getReleased(), inbox.restore(stored), taken::add));
+
                     taken.restore(proto.getReleased().getNumber());
                 }
                 case OWED -> {
@@ -318,20 +320,21 @@ final class CopiedRecords implements SessionRecords {
      */
     private record Found(long order, int packetId, boolean isShared, CopyRecord record, CopiedEntry entry) {}
 
-    private void add(List<Found> messages, StoredRecord stored, KeptEntryProto proto) {
+    /** {@code withClient} are the numbers of those that the client has, by packet identifier: a crash may have left their records, too. */
+    private void add(List<Found> messages, StoredRecord stored, Map<Integer, Long> withClient) {
+        KeptEntryProto proto = stored.record().getEntry();
         CopyRecord record = inbox.restore(stored);
         try {
-            CopiedEntry entry = null;
-            if (stored.isUnread()) {
-                MessageProto message = MessageProto.parseFrom(proto.getContent());
-                boolean isWill = message.getOrigin().getKind() == Origin.Kind.LASTWILL.ordinal();
-                taken.knows(
-                        MessageNumbers.of(message.getNumber(), proto.getShare()),
-                        isWill || message.getQos() == QoS.EXACTLY_ONCE.value());
-            } else {
-                entry = CopiedEntry.restored(inbox, keeping().journal(), proto, record, stored.isUnsure(), taken::add);
-                taken.knows(entry.message(), entry.share());
+            CopiedEntry entry = stored.isUnread()
+                    ? null
+                    : CopiedEntry.restored(inbox, keeping().journal(), proto, record, taken::add);
+            Message message = entry == null ? WireMessages.decode(proto.getContent()) : entry.message();
+            long number = MessageNumbers.of(message.number(), proto.getShare());
+            if (Objects.equals(withClient.get(proto.getPacketId()), number)) {
+                inbox.drop(record);
+                return;
             }
+            taken.knows(number, MessageNumbers.isOnce(message));
             messages.add(new Found(
                     proto.getOrder(), proto.getPacketId(), !proto.getShare().isEmpty(), record, entry));
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {

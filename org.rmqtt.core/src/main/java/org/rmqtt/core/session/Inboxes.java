@@ -17,6 +17,11 @@ public interface Inboxes {
         return false;
     }
 
+    /** Whether a session with copies has got another primary after an index; any thread. */
+    default boolean hasMoved(String clientId, long index) {
+        return false;
+    }
+
     /** A client waits for what its session holds; any thread. */
     default void hurry(Session session) {}
 

@@ -1,8 +1,11 @@
 package org.rmqtt.core.session;
 
+import java.util.List;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.SharedPick;
+import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -65,11 +68,21 @@ public final class LoopContext {
     public boolean route(Message published, int packetId) {
         // what is retained is known again by its number
         Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
-        if (message.retain() && services.retained().accept(message) == RetainedMessages.Outcome.REFUSED) {
-            counters.add(Counter.RETAINED_REFUSED);
-        }
+        retain(message);
         boolean any = delivery.route(message);
         news.published(message, packetId, any);
         return any;
+    }
+
+    /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */
+    public Ticket offer(Message message, List<SharedPick> picked) {
+        retain(message);
+        return delivery.offer(message, picked);
+    }
+
+    private void retain(Message message) {
+        if (message.retain() && services.retained().accept(message) == RetainedMessages.Outcome.REFUSED) {
+            counters.add(Counter.RETAINED_REFUSED);
+        }
     }
 }

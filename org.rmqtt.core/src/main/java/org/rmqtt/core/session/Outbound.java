@@ -20,6 +20,7 @@ import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.core.copies.CopiedEntry;
 import org.rmqtt.core.journal.Kept;
+import org.rmqtt.core.journal.KeptEntry;
 import org.rmqtt.core.journal.Shelf;
 import org.rmqtt.core.journal.StoredContent;
 import org.rmqtt.core.metrics.Counter;
@@ -35,6 +36,9 @@ public final class Outbound {
     /** The bound of the queue of a session whose own is not known yet. */
     private static final int DEFAULT_QUEUE = 1000;
 
+    /** A connected client is likely to acknowledge a message before it would be written if no more than these wait before it. */
+    private static final int SOON = 64;
+
     private final Session session;
 
     // lives as long as the session
@@ -45,6 +49,10 @@ public final class Outbound {
     private ClientQueue held;
     private ClientQueue owed;
     private boolean ownIds;
+
+    /** Whether the last message that is kept was left for the client to be quicker than the journal. */
+    private boolean isDeferring;
+
     private int maxQueue = DEFAULT_QUEUE;
 
     // lives as long as the connection
@@ -52,6 +60,7 @@ public final class Outbound {
     private ConnectionPolicy policy;
     private boolean v5;
     private int quota;
+    private boolean isFinishing;
     private TokenBucket tokens;
     private ArrayDeque<Inflight> resend;
     private long retryNanos;
@@ -106,8 +115,7 @@ public final class Outbound {
                 && !(isKept && qos == QoS.EXACTLY_ONCE)
                 && memory.admitsAtOnce(message, qos)
                 && takeToken();
-        Kept kept =
-                isKept ? records().keep(message, qos, retain, subscriptionIds, share, window.nextId(), !atOnce) : null;
+        Kept kept = isKept ? keep(message, qos, retain, subscriptionIds, share) : null;
         if (atOnce) {
             if (write(message, qos, retain, subscriptionIds, frames, share, kept)) {
                 counters().delivered(message.createdMillis());
@@ -121,12 +129,35 @@ public final class Outbound {
         }
     }
 
+    /** No message is written before an older one: what a crash leaves would come before what is sent again. */
+    private Kept keep(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share) {
+        boolean defers =
+                connection != null && !isFinishing && held == null && qos == QoS.AT_LEAST_ONCE && queue.size() < SOON;
+        if (isDeferring && !defers) {
+            session.context().delivery().keeping().journal().hasten();
+        }
+        isDeferring = defers;
+        return records().keep(message, qos, retain, subscriptionIds, share, window.nextId(), !defers);
+    }
+
     /** A message that comes before those that are held back, but after what the old owner is going to send. */
     void acceptOwed(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share, long owedBy) {
-        Kept kept = records().concern(qos)
-                ? records().keep(message, qos, retain, subscriptionIds, share, window.nextId(), true)
-                : null;
-        enqueue(held == null ? queue : owed, new Queued(message, qos, retain, subscriptionIds, owedBy, share, kept));
+        // what follows a session with copies comes on the lanes of all its messages, and is in order with them
+        acceptInto(session.hasCopies() ? held : owed, message, qos, retain, subscriptionIds, share, owedBy);
+    }
+
+    private void acceptInto(
+            ClientQueue whileHeld,
+            Message message,
+            QoS qos,
+            boolean retain,
+            int[] subscriptionIds,
+            Share share,
+            long owedBy) {
+        Kept kept = records().concern(qos) ? keep(message, qos, retain, subscriptionIds, share) : null;
+        enqueue(
+                held == null ? queue : whileHeld,
+                new Queued(message, qos, retain, subscriptionIds, owedBy, share, kept));
         drain();
     }
 
@@ -157,11 +188,11 @@ public final class Outbound {
 
     /** A message of before the client subscribed, which goes before those that are held back. */
     void acceptEarlier(Message message, QoS qos, int[] subscriptionIds) {
-        acceptOwed(message, qos, false, subscriptionIds, null, 0);
+        acceptInto(owed, message, qos, false, subscriptionIds, null, 0);
     }
 
     private boolean mayWrite(QoS qos) {
-        return connection.isWritable() && (qos == QoS.AT_MOST_ONCE || quota > 0);
+        return connection.isWritable() && (qos == QoS.AT_MOST_ONCE || quota > 0 && !isFinishing);
     }
 
     private boolean takeToken() {
@@ -341,6 +372,7 @@ public final class Outbound {
         connection = newConnection;
         policy = newPolicy;
         v5 = isV5;
+        isFinishing = false;
         maxQueue = policy.delivery().maxQueueMessages();
         quota = Math.min(receiveMaximum, policy.delivery().maxInflight());
         retryNanos = v5 ? 0 : policy.delivery().retryInterval().toNanos();
@@ -355,6 +387,12 @@ public final class Outbound {
         }
         noteSent();
         drain();
+    }
+
+    /** The connection is about to end: nothing more is sent that needs an answer. Tells whether all answers have come. */
+    public boolean finish() {
+        isFinishing = true;
+        return window.size() == 0;
     }
 
     void detach() {
@@ -377,7 +415,7 @@ public final class Outbound {
                 resend.poll();
                 charge(next);
                 sendPubRel(next);
-            } else if (mayWrite(next.qos)) {
+            } else if (mayWrite(next.qos) && (next.kept == null || next.kept.maySend(this::drain))) {
                 resend.poll();
                 resend(next);
             } else {
@@ -545,8 +583,17 @@ public final class Outbound {
             lastId = released.packetId();
         }
         int sent = content.sent();
+        Set<Integer> withClient = new HashSet<>();
+        underWay.forEach(each -> withClient.add(each.packetId));
         for (Kept entry : content.entries()) {
-            if (sent > 0 && entry.packetId() != 0) {
+            if (sent > 0
+                    && entry instanceof KeptEntry
+                    && entry.qos() == QoS.EXACTLY_ONCE
+                    && withClient.contains(entry.packetId())) {
+                // a crash has come between the record that says so and the end of this one
+                sent--;
+                entry.settle();
+            } else if (sent > 0 && entry.packetId() != 0 && withClient.add(entry.packetId())) {
                 sent--;
                 Inflight inflight = new Inflight(
                         entry.packetId(),
@@ -558,6 +605,7 @@ public final class Outbound {
                 inflight.kept = entry;
                 underWay.add(inflight);
             } else {
+                sent = entry.packetId() == 0 ? sent : 0;
                 restore(Queued.of(entry));
             }
             lastId = entry.packetId() == 0 ? lastId : entry.packetId();
@@ -734,7 +782,7 @@ public final class Outbound {
         if (held != null) {
             for (ClientQueue line : List.of(owed, held)) {
                 line.forEach(each -> {
-                    if (each.share() == null || each.kept() == null) {
+                    if (!isLeftToThisNode(each.share()) || each.kept() == null) {
                         settle(each.kept());
                     } else {
                         follow(each.kept(), each.share(), () -> settle(each.kept()));
@@ -767,10 +815,15 @@ public final class Outbound {
         debt = null;
     }
 
+    /** Whether the sender of a message does not let it follow its member: an older release, or one that knew of no copies. */
+    private static boolean isLeftToThisNode(Share share) {
+        return share != null && share.kept() != 0;
+    }
+
     private void surrender(Kept kept, Share share) {
         if (kept instanceof CopiedEntry entry) {
             entry.write(null);
-            if (entry.isKept() || share == null || entry.message() == null) {
+            if (entry.isKept() || !isLeftToThisNode(share) || entry.message() == null) {
                 return;
             }
             // a copy may have it or not

@@ -45,6 +45,7 @@ public final class Session implements LocalClient {
     private int subscriptions;
     private volatile Leaving leaving;
     private boolean ended;
+    private boolean isSurrendered;
     private ClientInfo client;
     private final int createdSeconds = nowSeconds();
     private int connectedSeconds;
@@ -178,6 +179,8 @@ public final class Session implements LocalClient {
     public void lead(LedInbox inbox) {
         copied = new CopiedRecords(this);
         copied.begin(inbox);
+        unreleased.toList().forEach(copied::unreleased);
+        outbound.forgetIds();
         outbound.keepAll();
         records.clear();
         outbound.drain();
@@ -196,6 +199,7 @@ public final class Session implements LocalClient {
         if (shelf != null) {
             outbound.restore(shelf, copied.lastPacketId());
         }
+        outbound.forgetIds();
         copied.takeOwed()
                 .forEach(owed ->
                         outbound.replay(new RetainedReplay(context.services().retained(), owed)));
@@ -221,6 +225,7 @@ public final class Session implements LocalClient {
     /** Another node is the primary: gives what the copies need, and holds nothing any more. */
     public LedInbox surrender(String why) {
         transfer.freeze(why);
+        isSurrendered = true;
         ended = true;
         if (earlier != null) {
             earlier.end(Set.of());
@@ -381,9 +386,14 @@ public final class Session implements LocalClient {
         boolean retain = options.retainAsPublished() && message.retain();
         int[] ids = ids(options.subscriptionId());
         if (ended) {
+            if (isSurrendered && share.kept() == 0) {
+                // whoever has picked the member lets the message follow it
+                return;
+            }
             // the member was picked before everybody knew that it is gone
-            Kept held =
-                    copied == null || qos == QoS.AT_MOST_ONCE ? null : copied.hold(message, qos, retain, ids, share);
+            Kept held = !isSurrendered || copied == null || qos == QoS.AT_MOST_ONCE
+                    ? null
+                    : copied.hold(message, qos, retain, ids, share);
             context.loop().execute(() -> outbound.passOn(message, held, share));
         } else if (isRepeated(message, share)) {
             SharedCopies.settled(this, share);
@@ -467,7 +477,11 @@ public final class Session implements LocalClient {
     public void deliverOwed(Message message) {
         int[] ids = mergedIds;
         mergedIds = null;
-        deliverOwed(message, mergedQos.min(message.qos()), mergedRetain && message.retain(), ids, null);
+        // what is offered to everybody is for a session with copies only if that can tell a repeat: the rest follows it
+        // by name
+        if (!hasCopies() || MessageNumbers.isOnce(message)) {
+            deliverOwed(message, mergedQos.min(message.qos()), mergedRetain && message.retain(), ids, null);
+        }
     }
 
     /**

@@ -22,6 +22,7 @@ public final class SessionReaper implements StateObserver {
         switch (why) {
             case CLEAN_START -> end(client, ReasonCode.SESSION_TAKEN_OVER, "a clean start took its place");
             case TERMINATED -> end(client, ReasonCode.ADMINISTRATIVE_ACTION, "an operator ended the session");
+            case LOST -> end(client, ReasonCode.ADMINISTRATIVE_ACTION, "an operator gave the session up");
             case EXPIRED -> end(client, ReasonCode.SUCCESS, "the session expired");
             case DISCONNECTED -> end(client, ReasonCode.SUCCESS, "the connection ended");
             case NODE_LEFT -> {

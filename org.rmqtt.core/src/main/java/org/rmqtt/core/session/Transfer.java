@@ -138,8 +138,11 @@ public final class Transfer {
 
     /** Whether a message of a node that died is this session's, see {@link LocalClient#isOwed}; any thread. */
     public boolean isOwed(long goneAt, long routedAt) {
-        if (goneAt == LocalClient.WHOEVER || goneAt < 0 && hasCopies) {
-            // the copies know what the session has had
+        if (goneAt < 0 && session.hasCopies()) {
+            // the copies know what the session has had; what was routed before it came follows it, in order
+            return takes(routedAt);
+        }
+        if (goneAt == LocalClient.WHOEVER) {
             return true;
         }
         return goneAt == LocalClient.WHOEVER_CAME_LATER

@@ -2,142 +2,117 @@ package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.cluster.TestNet;
-import org.rmqtt.core.keep.MemoryJournal;
-import org.rmqtt.core.loop.NettyLoops;
-import org.rmqtt.core.peer.PeerSettings;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 
 /**
- * Three brokers of a cluster, of which one at a time dies, stands still, is cut off, leaves or has no room, while clients with persistent
- * sessions publish, receive and change nodes. What is judged is what they saw: nothing acknowledged is lost, QoS 2 comes once, and
- * what one publishes on one connection comes in order.
+ * Three or five brokers of a cluster that suffer one {@link Fault} after the other, while clients with persistent sessions publish,
+ * receive and change nodes. What is judged is what they saw: everything is acknowledged in the end, nothing of it is lost, QoS 2 comes
+ * once, and what one publishes comes in order, on whatever connections.
  */
 class ClusterFaultsTest {
-    private static final int NODES = 3;
     private static final int FAULTS = Integer.getInteger("rmqtt.clients.faults", 3);
 
-    /** The queue of a client takes 1,000. */
+    /** So many messages are published in a round. */
     private static final int MOST = 900;
 
-    /** Those that happen; by default one node at a time has a fault. */
-    private static final List<Fault> KINDS = Pattern.compile(",")
-            .splitAsStream(System.getProperty("rmqtt.clients.only", "KILL,STOP,CUT,LEAVE,FULL"))
-            .map(Fault::valueOf)
-            .toList();
+    /** The last one of them that the fault of now may have: each has its part. */
+    private int most;
 
-    private static final Duration DOWN = Duration.ofMillis(500);
-    private static final ClusterSettings SETTINGS = new ClusterSettings(
-            DOWN, false, false, Duration.ofSeconds(6), Duration.ofSeconds(10), PeerSettings.DEFAULT);
+    /** Those that happen: the property is a pattern of their names. */
+    private static final List<Fault> KINDS = Stream.of(Fault.values())
+            .filter(fault -> fault.name()
+                    .matches(System.getProperty("rmqtt.clients.only", ".*").replace(',', '|')))
+            .toList();
 
     private static final List<String> PUBLISHERS = List.of("p1", "p2", "p3");
     private static final List<String> SUBSCRIBERS = List.of("s1", "s2", "s3", "away");
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
 
-    private final ExecutorService disks = Executors.newSingleThreadExecutor();
-    private final TestNet net = new TestNet();
-    private final Map<Long, Life> lives = new HashMap<>();
     private final Map<String, TestClient> clients = new LinkedHashMap<>();
     private final Map<String, Long> homes = new HashMap<>();
     private final List<String> story = new ArrayList<>();
+    private TestBrokers brokers;
+    private TestNet net;
+    private int nodes;
     private Random random;
     private int next;
 
     /** Where no client connects now. */
     private final Set<Long> bad = new HashSet<>();
 
-    /** The nodes that have no process now. */
-    private final Set<Long> dead = new HashSet<>();
-
     private enum Fault {
         KILL,
+        /** It stands still. */
         STOP,
+        /** From everybody. */
         CUT,
+        /** It is cut off, and dies with all that it has only in memory. */
+        CUT_AND_KILL,
+        /** Between two nodes; the others hear both. */
+        LINK,
+        ONE_WAY,
+        /** It hears of commands late, and of all at once. */
+        LAG,
         LEAVE,
         FULL,
-        TWO
-    }
-
-    /** One process of a node. */
-    private final class Life {
-        final NettyLoops loops = new NettyLoops(2, "nio");
-        final Broker broker;
-        final MemoryJournal disk;
-
-        Life(long id, MemoryJournal disk) throws Exception {
-            this.disk = disk;
-            broker = new Broker(id, loops);
-            broker.keeper().use(disk);
-            net.add(id, broker.cluster(), loops.all());
-        }
+        SLOW_DISK,
+        /** It dies and comes back with an empty disk. */
+        NEW_DISK,
+        TWO,
+        /** All die; one may come back with an empty disk. */
+        POWER_CUT,
+        /** One after the other ends in order, until none is left. */
+        ALL_LEAVE
     }
 
     static List<Long> seeds() {
         long first = Long.getLong("rmqtt.clients.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("rmqtt.clients.rounds", 12))
+        return LongStream.range(first, first + Integer.getInteger("rmqtt.clients.rounds", 30))
                 .boxed()
                 .toList();
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Execution(ExecutionMode.CONCURRENT)
     void clientsSeeNothingOfAFault(long seed) throws Exception {
         random = new Random(seed);
-        try (net) {
-            for (long id = 1; id <= NODES; id++) {
-                lives.put(id, new Life(id, new MemoryJournal(this::write)));
-            }
-            for (long id = 1; id <= NODES; id++) {
-                net.join(id, SETTINGS);
-            }
-            net.keepCopies();
+        nodes = seed % 4 == 0 ? 5 : 3;
+        try (TestBrokers all = new TestBrokers(nodes)) {
+            brokers = all;
+            net = all.net;
             begin();
             for (int i = 0; i < FAULTS; i++) {
-                live(50 + random.nextInt(300));
+                most = MOST * (i + 1) / FAULTS - 30;
+                live(20 + random.nextInt(100));
                 fault();
             }
+            most = MOST;
             live(50);
-            end();
             judge();
-        } finally {
-            lives.values().forEach(life -> life.loops.close());
-            disks.shutdown();
         }
-    }
-
-    /** What the journal of a dead process has to say reaches nobody. */
-    private void write(Runnable write) {
-        disks.execute(() -> {
-            try {
-                write.run();
-            } catch (RejectedExecutionException e) {
-                // its loops are gone
-            }
-        });
     }
 
     private void tell(String what) {
@@ -151,7 +126,7 @@ class ClusterFaultsTest {
                 .flatMap(List::stream)
                 .toList()) {
             clients.put(name, new TestClient(name));
-            homes.put(name, 1L + random.nextInt(NODES));
+            homes.put(name, 1L + random.nextInt(nodes));
             connect(name).get(10, TimeUnit.SECONDS);
             if (!PUBLISHERS.contains(name)) {
                 String share = MEMBERS.contains(name) ? "$share/g/" : "";
@@ -165,11 +140,7 @@ class ClusterFaultsTest {
     }
 
     private CompletableFuture<Boolean> connect(String name) {
-        Life life = lives.get(homes.get(name));
-        return clients.get(name)
-                .connect(
-                        life.broker,
-                        life.loops.all().get(random.nextInt(life.loops.all().size())));
+        return brokers.connect(clients.get(name), homes.get(name), random.nextInt(2));
     }
 
     private void live(int steps) {
@@ -177,7 +148,7 @@ class ClusterFaultsTest {
             String publisher = PUBLISHERS.get(random.nextInt(PUBLISHERS.size()));
             boolean twice = random.nextBoolean();
             String text = publisher + (twice ? " two " : " one ") + next;
-            if (next < MOST
+            if (next < most
                     && clients.get(publisher)
                             .publish(twice ? "two/x" : "one/x", text, twice ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE)) {
                 next++;
@@ -193,9 +164,9 @@ class ClusterFaultsTest {
 
     private void comeAndGo(String name) {
         boolean isConnected = clients.get(name).isConnected();
-        if (bad.contains(homes.get(name)) && random.nextInt(10) == 0 || isConnected && random.nextInt(100) == 0) {
-            clients.get(name).lose(!dead.contains(homes.get(name)));
-            homes.put(name, 1L + random.nextInt(NODES));
+        if (bad.contains(homes.get(name)) && random.nextInt(10) == 0 || isConnected && random.nextInt(50) == 0) {
+            clients.get(name).lose(brokers.isAlive(homes.get(name)));
+            homes.put(name, 1L + random.nextInt(nodes));
             if (!bad.contains(homes.get(name))) {
                 tell(name + " connects to " + homes.get(name));
                 connect(name);
@@ -208,36 +179,20 @@ class ClusterFaultsTest {
 
     // ---- what happens to nodes
 
-    private void fault() throws Exception {
+    private void fault() {
         Fault fault = KINDS.get(random.nextInt(KINDS.size()));
-        long node = 1 + random.nextInt(NODES);
+        List<Long> order =
+                new ArrayList<>(LongStream.rangeClosed(1, nodes).boxed().toList());
+        Collections.shuffle(order, random);
+        long node = order.get(0);
         int steps = 20 + random.nextInt(random.nextBoolean() ? 300 : 3000);
         NodeRef ref = net.ref(node);
-        boolean isDeclaredDown = random.nextBoolean();
-        tell(fault + " of " + node + " for " + steps + (isDeclaredDown ? ", declared down" : ""));
-        Runnable isOver =
-                switch (fault) {
-                    case KILL -> kill(node);
-                    case STOP -> stop(node);
-                    case CUT -> {
-                        net.isolate(node);
-                        yield () -> net.heal(node);
-                    }
-                    case LEAVE -> leave(node);
-                    case TWO -> two(node);
-                    case FULL -> {
-                        lives.get(node).disk.setRoom(false);
-                        yield () -> {
-                            lives.get(node).disk.setRoom(true);
-                            lives.get(node).disk.whenKept(() -> {});
-                        };
-                    }
-                };
-        if (fault != Fault.FULL) {
-            bad.add(node);
-        }
+        tell(fault + " of the first of " + order + " for " + steps);
+        Runnable isOver = begin(fault, order);
         live(steps / 2);
-        if (isDeclaredDown && (fault == Fault.KILL || fault == Fault.STOP || fault == Fault.CUT)) {
+        if (random.nextBoolean()
+                && EnumSet.of(Fault.KILL, Fault.STOP, Fault.CUT, Fault.CUT_AND_KILL, Fault.LAG, Fault.NEW_DISK)
+                        .contains(fault)) {
             tell(node + " is declared down");
             net.apply(new Command.NodeDown(ref, 1));
         }
@@ -248,87 +203,121 @@ class ClusterFaultsTest {
         TestNet.until(node + " is a member again: " + story, () -> net.ref(node) != null);
     }
 
-    private Runnable kill(long node) {
-        net.crash(node);
-        Life before = lives.get(node);
-        MemoryJournal left = before.disk.crash();
+    /** Does it to the first of some nodes, or to as many as it takes; gives what ends it. */
+    private Runnable begin(Fault fault, List<Long> order) {
+        long node = order.get(0);
+        long other = order.get(1);
+        return switch (fault) {
+            case KILL -> kill(List.of(node), false);
+            case NEW_DISK -> kill(List.of(node), true);
+            case POWER_CUT -> kill(order, random.nextBoolean());
+            case TWO -> two(order);
+            case STOP -> {
+                shun(node);
+                Runnable wake = net.freeze(node);
+                yield () -> net.wake(node, wake, random.nextBoolean());
+            }
+            case CUT -> {
+                shun(node);
+                net.isolate(node);
+                yield () -> net.heal(node);
+            }
+            case CUT_AND_KILL -> {
+                net.isolate(node);
+                yield () -> kill(List.of(node), false).run();
+            }
+            case LINK -> {
+                net.cut(node, other);
+                yield () -> net.mend(node, other);
+            }
+            case ONE_WAY -> {
+                net.mute(node, other);
+                yield () -> net.mend(node, other);
+            }
+            case LAG -> {
+                net.lag(node);
+                yield () -> net.heal(node);
+            }
+            case FULL -> {
+                brokers.setRoom(node, false);
+                yield () -> brokers.setRoom(node, true);
+            }
+            case SLOW_DISK -> {
+                // it stays so for the faults that follow
+                brokers.slowDisk(node, 5 + random.nextInt(30));
+                yield () -> {};
+            }
+            case LEAVE -> leave(node);
+            case ALL_LEAVE -> {
+                List<Runnable> starts = new ArrayList<>();
+                order.forEach(each -> starts.add(leave(each)));
+                Collections.shuffle(starts, random);
+                yield () -> starts.forEach(Runnable::run);
+            }
+        };
+    }
+
+    /** Clients lose their patience with a node, or do not. */
+    private void shun(long node) {
+        if (random.nextBoolean()) {
+            bad.add(node);
+        }
+    }
+
+    private Runnable kill(List<Long> some, boolean losesDisk) {
+        bad.addAll(some);
         clients.forEach((name, client) -> {
-            if (homes.get(name) == node) {
+            if (some.contains(homes.get(name))) {
                 client.lose(false);
             }
         });
-        dead.add(node);
-        before.loops.close();
-        return () -> start(node, left);
-    }
-
-    /** Two die; the third has nobody who would decide anything. */
-    private Runnable two(long node) {
-        long other = node % NODES + 1;
-        net.hold(other % NODES + 1);
-        bad.add(other);
-        Runnable one = kill(node);
-        Runnable two = kill(other);
-        return () -> {
-            net.goOn(other % NODES + 1);
-            one.run();
-            two.run();
-        };
-    }
-
-    private void start(long node, MemoryJournal disk) {
-        try {
-            lives.put(node, new Life(node, disk));
-        } catch (Exception e) {
-            throw new IllegalStateException(e);
+        brokers.kill(some);
+        long unlucky = some.get(random.nextInt(some.size()));
+        if (losesDisk && !net.hasOnlyCopy(unlucky)) {
+            tell(unlucky + " loses its disk");
+            brokers.replaceDisk(unlucky);
         }
-        dead.remove(node);
-        net.restarted(node);
-        net.join(node, SETTINGS);
+        return () -> some.forEach(node -> {
+            brokers.start(node);
+            tell(node + " is back");
+            bad.remove(node);
+            live(random.nextInt(50));
+        });
     }
 
-    private Runnable stop(long node) {
-        Runnable wake = net.freeze(node);
-        boolean readsFirst = random.nextBoolean();
-        return () -> net.wake(node, wake, readsFirst);
+    /** Two die; the third of three has nobody who would decide anything. */
+    private Runnable two(List<Long> order) {
+        net.hold(order.get(2));
+        Runnable start = kill(order.subList(0, 2), false);
+        return () -> {
+            net.goOn(order.get(2));
+            start.run();
+        };
     }
 
     private Runnable leave(long node) {
-        CompletableFuture<Void> left = CompletableFuture.runAsync(() -> {
-            net.leave(node, true);
-            lives.get(node).broker.close();
-        });
-        return () -> {
-            left.join();
-            kill(node).run();
-        };
+        bad.add(node);
+        CompletableFuture<Void> left = brokers.shutDown(node);
+        while (!left.isDone()) {
+            live(1);
+        }
+        left.join();
+        tell(node + " has left");
+        return kill(List.of(node), false);
     }
 
     // ---- what clients have seen
 
-    private void end() throws Exception {
-        for (Map.Entry<String, TestClient> each : clients.entrySet()) {
-            if (!each.getValue().isConnected()) {
-                tell(each.getKey() + " comes to " + homes.get(each.getKey()));
-                assertThat(connect(each.getKey()).get(20, TimeUnit.SECONDS))
-                        .as("session of %s after %s", each.getKey(), story)
-                        .isTrue();
-            }
-        }
-    }
-
     private void judge() {
-        List<String> acknowledged = new ArrayList<>();
-        PUBLISHERS.forEach(name -> acknowledged.addAll(clients.get(name).acknowledged()));
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
+        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Integer.getInteger("rmqtt.clients.patience", 60));
         while (System.nanoTime() < deadline && !isComplete()) {
             clients.forEach((name, client) -> {
                 if (!client.isConnected()) {
-                    tell(name + " connects again at last");
+                    tell(name + " connects at last to " + homes.get(name));
                     connect(name);
                 }
             });
-            LockSupport.parkNanos(1_000_000);
+            LockSupport.parkNanos(10_000_000);
         }
         for (String name : SUBSCRIBERS) {
             List<String> taken = clients.get(name).taken();
@@ -336,18 +325,18 @@ class ClusterFaultsTest {
             PUBLISHERS.forEach(publisher -> judgeOrder(name, taken, publisher));
         }
         judge("the group", group());
+        clients.forEach((name, client) -> assertThat(client.unfinished())
+                .as("unfinished at %s after %s", name, story)
+                .isEmpty());
     }
 
     private void judgeOrder(String name, List<String> taken, String publisher) {
-        Set<String> others = clients.get(publisher).repeated();
-        for (String kind : List.of(" one ", " two ")) {
-            assertThat(new LinkedHashSet<>(taken)
-                            .stream()
-                                    .filter(text -> text.startsWith(publisher + kind) && !others.contains(text))
-                                    .map(text -> Integer.parseInt(text.substring(7))))
-                    .as("order of %s%sat %s after %s", publisher, kind, name, story)
-                    .isSorted();
-        }
+        assertThat(taken.stream()
+                        .distinct()
+                        .filter(text -> text.startsWith(publisher))
+                        .map(text -> Integer.parseInt(text.substring(7))))
+                .as("order of %s at %s after %s", publisher, name, story)
+                .isSorted();
     }
 
     private List<String> group() {
@@ -363,19 +352,20 @@ class ClusterFaultsTest {
     }
 
     private boolean isComplete() {
-        List<String> acknowledged = acknowledged();
         return clients.values().stream().allMatch(TestClient::isQuiet)
-                && group().containsAll(acknowledged)
+                && Set.copyOf(group()).containsAll(acknowledged())
                 && SUBSCRIBERS.stream()
-                        .allMatch(name -> clients.get(name).taken().containsAll(acknowledged));
+                        .allMatch(name -> Set.copyOf(clients.get(name).taken()).containsAll(acknowledged()))
+                && clients.values().stream().allMatch(TestClient::isQuiet);
     }
 
     private void judge(String who, List<String> taken) {
         List<String> lost = new ArrayList<>(acknowledged());
         lost.removeAll(taken);
         assertThat(lost).as("lost by %s after %s", who, story).isEmpty();
-        assertThat(taken.stream().filter(text -> text.contains(" two ")))
+        Set<String> seen = new HashSet<>();
+        assertThat(taken.stream().filter(text -> text.contains(" two ") && !seen.add(text)))
                 .as("twice at %s after %s", who, story)
-                .doesNotHaveDuplicates();
+                .isEmpty();
     }
 }

@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -10,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionInfo;
@@ -48,12 +50,20 @@ final class TestClient {
     /** Makes each message so large that memory counts. */
     private static final String PADDING = "#" + "-".repeat(1500);
 
+    /** A queue has room for all that publishers send again and again. */
+    private static final ConnectionPolicy POLICY = new ConnectionPolicy(
+            ConnectionPolicy.DEFAULT.access(),
+            ConnectionPolicy.DEFAULT.keepAlive(),
+            new ConnectionPolicy.Delivery(16, 20_000, 0, Duration.ofSeconds(1), Duration.ZERO),
+            ConnectionPolicy.DEFAULT.limits(),
+            ConnectionPolicy.DEFAULT.expiry());
+
     private final String id;
     private final Map<Integer, Sent> underWay = new LinkedHashMap<>();
     private final Set<Integer> received = new HashSet<>();
     private final List<String> taken = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
-    private final Set<String> repeated = new HashSet<>();
+
     private int lastId;
     private Line line;
 
@@ -131,9 +141,11 @@ final class TestClient {
         return List.copyOf(acknowledged);
     }
 
-    /** What the client has sent on more than one connection. */
-    synchronized Set<String> repeated() {
-        return Set.copyOf(repeated);
+    /** What the client has published, and the identifiers that it has got, for which it awaits an answer. */
+    synchronized List<String> unfinished() {
+        return Stream.concat(underWay.values().stream(), received.stream())
+                .map(Object::toString)
+                .toList();
     }
 
     synchronized boolean isQuiet() {
@@ -151,10 +163,8 @@ final class TestClient {
                     received.clear();
                     underWay.values().removeIf(Sent::released);
                 }
-                underWay.forEach((packetId, sent) -> {
-                    repeated.add(sent.text());
-                    from.give(sent.released() ? new PubRel(packetId) : packet(packetId, sent, true));
-                });
+                underWay.forEach((packetId, sent) ->
+                        from.give(sent.released() ? new PubRel(packetId) : packet(packetId, sent, true)));
                 from.connected.complete(connAck.sessionPresent());
             } else {
                 from.connected.completeExceptionally(new IllegalStateException(connAck.toString()));
@@ -203,6 +213,7 @@ final class TestClient {
         private volatile SessionLoop loop;
         private volatile CompletableFuture<Void> subscribed;
         private ConnectionHandler handler;
+        private volatile boolean isMoving;
         private boolean paused;
         private boolean closed;
 
@@ -229,7 +240,9 @@ final class TestClient {
         }
 
         void closed() {
-            if (!closed) {
+            if (isMoving || !loop.isInside()) {
+                loop.execute(this::closed);
+            } else if (!closed) {
                 closed = true;
                 handler.onClosed(null);
             }
@@ -247,7 +260,7 @@ final class TestClient {
                     new InetSocketAddress("127.0.0.1", 1),
                     new InetSocketAddress("127.0.0.1", 2),
                     null,
-                    ConnectionPolicy.DEFAULT);
+                    POLICY);
         }
 
         @Override
@@ -321,9 +334,13 @@ final class TestClient {
         @Override
         public void moveTo(SessionLoop target, Runnable then) {
             SessionLoop old = loop;
+            isMoving = true;
             old.execute(() -> {
                 loop = target;
-                target.execute(then);
+                target.execute(() -> {
+                    isMoving = false;
+                    then.run();
+                });
             });
         }
     }

@@ -227,7 +227,7 @@ public final class TestNet implements AutoCloseable {
     }
 
     /** Returns when what was submitted has been applied. */
-    void awaitApplied() {
+    public void awaitApplied() {
         onApplier(() -> {});
     }
 
@@ -283,6 +283,12 @@ public final class TestNet implements AutoCloseable {
     /** A node whose process has been {@linkplain #kill killed} comes back with another one, and takes in what it has missed. */
     public void restarted(long nodeId) {
         beginToRevive(nodeId);
+        places.values().stream()
+                .filter(other -> other.isDead && other.id != nodeId)
+                .forEach(other -> {
+                    mute(nodeId, other.id);
+                    mute(other.id, nodeId);
+                });
         revive(nodeId);
     }
 
@@ -305,15 +311,35 @@ public final class TestNet implements AutoCloseable {
 
     /** It hears and is heard again. */
     public void heal(long nodeId) {
-        places.keySet().stream().filter(other -> other != nodeId).forEach(other -> {
-            place(nodeId).unreachable.remove(other);
-            place(other).unreachable.remove(nodeId);
-        });
-        places.keySet().stream().filter(other -> other != nodeId).forEach(other -> {
-            opened(place(nodeId), other);
-            opened(place(other), nodeId);
-        });
+        places.keySet().stream().filter(other -> other != nodeId).forEach(other -> mend(nodeId, other));
         catchUp(place(nodeId));
+    }
+
+    /** Two nodes hear each other again. */
+    public void mend(long one, long other) {
+        place(one).unreachable.remove(other);
+        place(other).unreachable.remove(one);
+        opened(place(one), other);
+        opened(place(other), one);
+    }
+
+    /** What a node sends to another one is lost, and neither knows it. */
+    public void mute(long from, long to) {
+        place(from).unreachable.add(to);
+    }
+
+    /** A node hears of commands only when it is {@linkplain #heal healed}; its lanes go on. */
+    public void lag(long nodeId) {
+        hold(nodeId);
+        place(nodeId).isFrozen = true;
+    }
+
+    /** Whether the log says of some inbox that no other node has a copy. */
+    public boolean hasOnlyCopy(long nodeId) {
+        awaitApplied();
+        Replica reader = new Replica();
+        log.forEach(command -> reader.apply(command, 0));
+        return reader.copies().containsKey(Set.of(nodeId));
     }
 
     /** The lanes from a node to another one are open again. */
@@ -448,7 +474,7 @@ public final class TestNet implements AutoCloseable {
         }
 
         private PeerHub hubOf(long nodeId) {
-            return place.unreachable.contains(nodeId) ? null : place(nodeId).cluster.hub;
+            return place.unreachable.contains(nodeId) || place(place.id) != place ? null : place(nodeId).cluster.hub;
         }
 
         @Override

@@ -104,6 +104,7 @@ final class TestNode implements AutoCloseable {
                 retained,
                 side,
                 counters,
+                () -> {},
                 reason -> {},
                 new PublisherHold(hold -> held = hold)));
         KeptClients clients = new KeptClients(cluster);

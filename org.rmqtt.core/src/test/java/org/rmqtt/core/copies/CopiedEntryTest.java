@@ -60,10 +60,8 @@ class CopiedEntryTest {
             List<Long> taken = new ArrayList<>();
             KeptReleasedProto left =
                     KeptReleasedProto.newBuilder().setPacketId(5).setNumber(77).build();
-            CopyRecord record =
-                    inbox.restore(new StoredRecord(1, KeptProto.getDefaultInstance(), false, false, null, 0));
-            CopiedEntry.released(
-                            inbox, new LoopJournal(node, loop, SessionLoop::execute), left, record, false, taken::add)
+            CopyRecord record = inbox.restore(new StoredRecord(1, KeptProto.getDefaultInstance(), false, null, 0));
+            CopiedEntry.released(inbox, new LoopJournal(node, loop, SessionLoop::execute), left, record, taken::add)
                     .settle();
             assertThat(taken).containsExactly(77L);
         }

@@ -305,8 +305,9 @@ class LanesTest {
         long upAt = one.state.appliedIndex() + 1;
         one.owed = goneAt -> goneAt == upAt;
         // the loop has looked into the table before, and comes to its lanes only now
-        one.duringUp = () ->
-                one.hub.lanes(one).forward(message(Origin.Kind.CUSTOM, 1, "meanwhile", 502), 3, upAt - 1, new Ticket());
+        one.duringUp = () -> one.hub
+                .lanes(one)
+                .forward(message(Origin.Kind.CUSTOM, 1, "meanwhile", 502), 3, upAt - 1, new Ticket(), false);
         NodeRef anew = ((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(3, 33, 1, 2, 1))).node();
         nodes.get(3L).join(anew);
         nodes.get(3L).owed = one.owed;

@@ -339,7 +339,7 @@ final class MiniNode implements SessionLoop, PeerItems {
     }
 
     @Override
-    public void onFollow(FollowProto follow, Message message, LoopDelivery delivery) {
+    public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
         // no session moves here
     }
 
