@@ -19,6 +19,7 @@ final class DurableFigures {
     private static final int PATIENCE_SECONDS = 60;
     private static final int WARM_UPS = 3;
     private static final int CLIENTS = 20;
+    private static final int MOVES = 12;
     private static final long CALM_MILLIS = 3000;
 
     private DurableFigures() {}
@@ -60,6 +61,11 @@ final class DurableFigures {
                 BenchNode owner =
                         round % 3 == 2 ? leader : cluster.except(leader).get(round % 3);
                 String topic = "reconnect-" + round + "-";
+                // a node that has just started has not loaded the code by which sessions move
+                for (int i = 0; i < MOVES; i++) {
+                    queueOne(cluster.nodes().get(i % 3), "warm-up-" + i / 6 + topic);
+                }
+                Thread.sleep(CALM_MILLIS);
                 queueOne(owner, topic);
                 long from = System.nanoTime();
                 owner.kill();

@@ -73,16 +73,22 @@ final class DurableWorkloads {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
             load.publish(PAIRS, MILLION, PATIENCE);
-            broker.settle();
+            warmUp(broker, warmUp + seconds);
             figures.put("sent per CPU-second, from memory", load.drain());
             load.leave();
             load.publish(PAIRS, MILLION, PATIENCE);
             broker.killAndStart();
-            broker.settle();
+            warmUp(broker, warmUp + seconds);
             figures.put("sent per CPU-second, after a restart", load.drain());
             figures.put("lost", (double) load.missing());
         }
         return figures;
+    }
+
+    /** Other clients have the code compiled that sends messages: else that is most of what a new process does. */
+    private static void warmUp(Broker.Running broker, int seconds) throws IOException {
+        there(broker, 0, seconds);
+        broker.settle();
     }
 
     /** A start with a million messages in a hundred thousand sessions. */

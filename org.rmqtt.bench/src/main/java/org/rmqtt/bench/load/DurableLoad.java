@@ -51,12 +51,12 @@ public final class DurableLoad implements LoadEvents, AutoCloseable {
         this.pids = pids;
         this.sessions = sessions;
         this.topics = IntStream.range(0, topics)
-                .mapToObj(i -> Frames.utf8("durable/" + i))
+                .mapToObj(i -> Frames.utf8(run + "/" + i))
                 .toArray(byte[][]::new);
         for (int from = 0; from < sessions; from += AT_ONCE) {
             connectReceivers(from, false);
             for (int i = 0; i < receivers.size(); i++) {
-                receivers.get(i).subscribe("durable/" + (from + i) % topics, 1);
+                receivers.get(i).subscribe(run + "/" + (from + i) % topics, 1);
             }
             awaitAnswers(receivers.size());
             leave();
@@ -132,8 +132,10 @@ public final class DurableLoad implements LoadEvents, AutoCloseable {
         long end = System.nanoTime() + seconds * SECOND;
         long window = (long) WINDOW * publisherCount;
         while (sent < last && System.nanoTime() < end) {
-            if (sent - acknowledged <= window * 3 / 4) {
-                while (sent < Math.min(last, acknowledged + window)) {
+            // a message is under way until a receiver that is there has it, too
+            long done = receivers.isEmpty() ? acknowledged : Math.min(acknowledged, received);
+            if (sent - done <= window * 3 / 4) {
+                while (sent < Math.min(last, done + window)) {
                     send(publishers.get((int) (sent % publisherCount)));
                 }
                 for (LoadConnection publisher : publishers) {
