@@ -2,10 +2,9 @@ package org.rmqtt.core.copies;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
-import org.rmqtt.wire.KeptCopyProto;
+import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -54,13 +53,7 @@ record OwnRecord(long inbox, long number, long set, JournalRecord content) imple
 
     @Override
     public byte[] bytes() {
-        KeptCopyProto copy = KeptCopyProto.newBuilder()
-                .setInbox(inbox)
-                .setNumber(number)
-                .setSet(set)
-                .setRecord(UnsafeByteOperations.unsafeWrap(content.bytes()))
-                .build();
-        return KeptProto.newBuilder().setCopy(copy).build().toByteArray();
+        return WireEntries.copy(inbox, number, set, content.bytes());
     }
 
     @Override

@@ -34,18 +34,7 @@ public final class WireMessages {
 
     /** The bytes of a message. */
     public static ByteString encode(Message message) {
-        MessageProto.Builder proto = MessageProto.newBuilder()
-                .setTopic(message.topic())
-                .setPayload(UnsafeByteOperations.unsafeWrap(message.payload()))
-                .setQos(message.qos().value())
-                .setRetain(message.retain())
-                .setOrigin(encode(message.origin()))
-                .setCreatedMillis(message.createdMillis())
-                .setNumber(message.number());
-        if (message.properties() != MessageProperties.NONE) {
-            proto.setProperties(encode(message.properties()));
-        }
-        return proto.build().toByteString();
+        return UnsafeByteOperations.unsafeWrap(WireEntries.message(message));
     }
 
     /**

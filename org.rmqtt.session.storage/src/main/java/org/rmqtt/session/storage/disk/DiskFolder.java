@@ -26,6 +26,7 @@ public final class DiskFolder implements Folder {
 
     private final Path path;
     private final FolderLock lock;
+    private volatile FileStore store;
 
     /**
      * Makes the folder if need be and takes it for this process. Waits a while for one that is about to end.
@@ -168,8 +169,14 @@ public final class DiskFolder implements Folder {
         return store().getTotalSpace();
     }
 
+    /** Finding it reads the table of all file systems. */
     private FileStore store() throws IOException {
-        return Files.getFileStore(path);
+        FileStore known = store;
+        if (known == null) {
+            known = Files.getFileStore(path);
+            store = known;
+        }
+        return known;
     }
 
     @Override
