@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -351,6 +352,10 @@ final class InboxMover implements StateObserver, Inboxes {
         if (client.inbox() != null) {
             store.removed(client);
             keeper.removed(client, why);
+        }
+        Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;
+        if (session != null) {
+            session.loop().execute(() -> Optional.ofNullable(session.inbox()).ifPresent(LedInbox::goOnAlone));
         }
     }
 

@@ -13,6 +13,7 @@ import org.rmqtt.core.journal.KeptMessage;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
@@ -257,6 +258,8 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
     @Override
     public void settle() {
         isOver = true;
+        loop.later(whenKept);
+        whenKept = null;
         count();
         Message known = message.message();
         long number = known != null && MessageNumbers.isOnce(known) ? MessageNumbers.of(known, share) : released;
@@ -277,19 +280,14 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
 
     @Override
     public byte[] bytes() {
-        KeptEntryProto.Builder entry = KeptEntryProto.newBuilder()
-                .setFlags(flags)
-                .setOrder(order)
-                .setPacketId(packetId)
-                .setContent(WireMessages.encode(message.message()));
-        if (share != null) {
-            entry.setShare(share.filter().text());
-        }
-        if (subscriptionIds != null) {
-            for (int id : subscriptionIds) {
-                entry.addSubscriptionIds(id);
-            }
-        }
-        return KeptProto.newBuilder().setEntry(entry).build().toByteArray();
+        return WireEntries.entry(
+                0,
+                0,
+                flags,
+                packetId,
+                subscriptionIds,
+                share == null ? null : share.filter().text(),
+                order,
+                message.message());
     }
 }

@@ -273,7 +273,7 @@ public final class CopyLoop {
         for (Sent each : sent) {
             LedInbox inbox = each.inbox();
             // a copy that knows of a newer primary has left the change out
-            boolean isLed = !inbox.hasEnded() && link.term(inbox.clientId()) == inbox.term();
+            boolean isLed = !inbox.hasEnded() && (inbox.isAlone() || link.term(inbox.clientId()) == inbox.term());
             if (isLed && inbox.stream(target) == each.stream()) {
                 inbox.confirmations().confirm(target, applied, each.position());
             }

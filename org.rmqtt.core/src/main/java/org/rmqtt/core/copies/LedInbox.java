@@ -34,6 +34,7 @@ public final class LedInbox {
     private Journal markedIn;
 
     private boolean hasEnded;
+    private boolean isAlone;
 
     /** Whether it is in a list of {@link CopyLoop}. */
     boolean isTold;
@@ -238,6 +239,17 @@ public final class LedInbox {
         }
         confirmations.placed(place);
         follow();
+    }
+
+    /** The session has left the cluster with this node: no other one is waited for any more. */
+    public void goOnAlone() {
+        isAlone = true;
+        placed(new InboxPlace(place().id(), term, place().configuration() + 1, List.of(loop.own())));
+        loop.tell(this);
+    }
+
+    boolean isAlone() {
+        return isAlone;
     }
 
     /** As {@link LedInboxes#fill}, on this inbox's loop. */

@@ -7,8 +7,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.core.wire.WireMessages;
-import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReleasedProto;
 
@@ -209,6 +208,8 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
     @Override
     public void settle() {
         isOver = true;
+        loop.later(whenCounted);
+        whenCounted = null;
         count();
         drop();
     }
@@ -273,23 +274,14 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
 
     @Override
     public byte[] bytes() {
-        KeptEntryProto.Builder entry = KeptEntryProto.newBuilder()
-                .setSession(session)
-                .setMessage(messageNumber)
-                .setFlags(flags | (isConditional ? CONDITIONAL : 0))
-                .setOrder(order)
-                .setPacketId(packetId);
-        if (messageNumber == 0) {
-            entry.setContent(WireMessages.encode(message.message()));
-        }
-        if (share != null) {
-            entry.setShare(share);
-        }
-        if (subscriptionIds != null) {
-            for (int id : subscriptionIds) {
-                entry.addSubscriptionIds(id);
-            }
-        }
-        return KeptProto.newBuilder().setEntry(entry).build().toByteArray();
+        return WireEntries.entry(
+                session,
+                messageNumber,
+                flags | (isConditional ? CONDITIONAL : 0),
+                packetId,
+                subscriptionIds,
+                share,
+                order,
+                messageNumber == 0 ? message.message() : null);
     }
 }

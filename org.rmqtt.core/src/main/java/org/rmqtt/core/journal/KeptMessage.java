@@ -31,7 +31,7 @@ public final class KeptMessage {
 
     // guarded by this
     /** Made when it is needed: most messages are for one session, whose entry has it all. */
-    private StoredMessage stored;
+    private volatile StoredMessage stored;
 
     private List<Waiter> waiters;
 
@@ -96,7 +96,12 @@ public final class KeptMessage {
     }
 
     /** What the journal has of the message, or is to have. */
-    synchronized StoredMessage stored() {
+    StoredMessage stored() {
+        StoredMessage known = stored;
+        return known == null ? makeStored() : known;
+    }
+
+    private synchronized StoredMessage makeStored() {
         stored = stored == null ? new StoredMessage() : stored;
         return stored;
     }

@@ -75,6 +75,13 @@ public final class LoopJournal {
         }
     }
 
+    /** Tells who has waited for a message that is gone, if anybody has: not now, while the queue that it was in may be changing. */
+    public void later(Runnable waiting) {
+        if (waiting != null) {
+            loop.execute(waiting);
+        }
+    }
+
     /** Runs something on the loop of another journal. */
     void runOn(LoopJournal other, Runnable action) {
         if (other == this) {

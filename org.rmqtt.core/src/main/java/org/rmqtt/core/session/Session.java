@@ -188,6 +188,7 @@ public final class Session implements LocalClient {
 
     /** The copies have what the session is to hold; until it comes, messages are only held. */
     void awaitCopy() {
+        outbound.forgetIds();
         copied = new CopiedRecords(this);
         records.clear();
     }
@@ -199,7 +200,6 @@ public final class Session implements LocalClient {
         if (shelf != null) {
             outbound.restore(shelf, copied.lastPacketId());
         }
-        outbound.forgetIds();
         copied.takeOwed()
                 .forEach(owed ->
                         outbound.replay(new RetainedReplay(context.services().retained(), owed)));

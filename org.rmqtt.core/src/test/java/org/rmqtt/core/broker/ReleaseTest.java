@@ -3,11 +3,13 @@ package org.rmqtt.core.broker;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
 
@@ -56,5 +58,29 @@ class ReleaseTest {
         settle();
         assertThat(publisher.isQuiet()).isFalse();
         writeUntil(publisher::isQuiet);
+    }
+
+    /** The journal may write between any two steps. */
+    @Test
+    void aCrashMayLeaveAMessageBesideTheRecordThatItsClientHasIt() throws Exception {
+        broker.keeper().use(disk);
+        TestClient client = new TestClient("client");
+        client.connect(broker, loop()).join();
+        writeUntil(client.subscribe("two", QoS.EXACTLY_ONCE)::isDone);
+        client.publish("two", "one", QoS.EXACTLY_ONCE);
+        writeUntil(() -> !client.taken().isEmpty());
+        settle();
+        client.lose(false);
+        disk.writeWithoutDrops();
+        MemoryJournal left = disk.crash();
+
+        Broker next = new Broker(1, loops);
+        next.keeper().use(left);
+        assertThat(client.connect(next, loop()).get(1, TimeUnit.MINUTES)).isTrue();
+        TestNet.until("all is finished", () -> {
+            left.write();
+            return client.isQuiet();
+        });
+        assertThat(client.taken()).containsExactly("one");
     }
 }

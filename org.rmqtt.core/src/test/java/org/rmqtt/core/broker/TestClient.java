@@ -65,6 +65,8 @@ final class TestClient {
     private final List<String> acknowledged = new ArrayList<>();
 
     private int lastId;
+    private boolean isDeaf;
+    private boolean isClean;
     private Line line;
 
     /** A message that this client has published; released when PUBREC has come. */
@@ -74,13 +76,21 @@ final class TestClient {
         this.id = id;
     }
 
+    /** One whose session ends with its connection. */
+    static TestClient clean(String id) {
+        TestClient client = new TestClient(id);
+        client.isClean = true;
+        return client;
+    }
+
     /** Connects to a broker; completes with whether the session was there, or fails if the broker refuses. */
     synchronized CompletableFuture<Boolean> connect(Broker broker, SessionLoop loop) {
         Line fresh = new Line(loop);
         line = fresh;
+        isDeaf = false;
         loop.execute(() -> {
             fresh.handler = broker.gate().open(fresh);
-            fresh.handler.onPacket(new Connect(MqttVersion.V3_1_1, id, false, 0, null, null, null, PropertySet.NONE));
+            fresh.handler.onPacket(new Connect(MqttVersion.V3_1_1, id, isClean, 0, null, null, null, PropertySet.NONE));
         });
         return fresh.connected;
     }
@@ -92,6 +102,16 @@ final class TestClient {
         if (old != null && brokerLives) {
             old.loop.execute(() -> old.loop.execute(old::closed));
         }
+    }
+
+    /** What the broker sends on this connection from now on does not arrive. */
+    synchronized void turnDeaf() {
+        isDeaf = true;
+    }
+
+    /** What is not acknowledged is sent again to another topic, as no good client would. */
+    synchronized void changeTopics(String topic) {
+        underWay.replaceAll((packetId, sent) -> new Sent(topic, sent.text(), sent.qos(), sent.released()));
     }
 
     synchronized boolean isConnected() {
@@ -153,7 +173,7 @@ final class TestClient {
     }
 
     private synchronized void onPacket(Line from, MqttPacket packet) {
-        if (from != line) {
+        if (from != line || isDeaf) {
             return;
         }
         if (packet instanceof ConnAck connAck) {
@@ -189,7 +209,7 @@ final class TestClient {
     }
 
     private synchronized void onMessage(Line from, String text, QoS qos, int packetId) {
-        if (from != line) {
+        if (from != line || isDeaf) {
             return;
         }
         if (qos == QoS.EXACTLY_ONCE) {

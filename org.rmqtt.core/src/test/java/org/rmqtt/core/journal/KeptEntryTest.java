@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -106,5 +107,32 @@ class KeptEntryTest {
         onLoop(() -> null);
         disk.write();
         assertThat(left(disk.crash(), journal)).hasSize(1);
+    }
+
+    @Test
+    void whoWaitsForAnEntryIsNotCalledWhileItIsTakenOut() {
+        node.share(true);
+        KeptMessage message = message(QoS.EXACTLY_ONCE);
+
+        assertThat(onLoop(() -> {
+                    KeptEntry entry =
+                            new KeptEntry(journal, message, SESSION, QoS.EXACTLY_ONCE, false, null, null, 5, 1);
+                    entry.maySend(() -> maySend.complete(null));
+                    entry.settle();
+                    return maySend.isDone();
+                }))
+                .isFalse();
+        maySend.join();
+    }
+
+    @Test
+    void aPublisherIsToldOnceThoughItsMessageIsKeptAnew() {
+        AtomicInteger told = new AtomicInteger();
+        KeptMessage message = new KeptMessage(null, journal, told::incrementAndGet);
+        message.done(journal);
+
+        new KeptEntry(journal, message, SESSION, QoS.AT_LEAST_ONCE, false, null, null, 5, 1).settle();
+
+        assertThat(told).hasValue(1);
     }
 }

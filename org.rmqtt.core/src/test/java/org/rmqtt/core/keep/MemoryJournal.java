@@ -128,6 +128,12 @@ public final class MemoryJournal implements Journal {
         dropped.clear();
     }
 
+    /** The same when the write has come between the last records and the end of those whose places they take. */
+    public synchronized void writeWithoutDrops() {
+        dropped.clear();
+        writeUntold();
+    }
+
     /** Whether there is room on the disk from now on. */
     public synchronized void setRoom(boolean room) {
         this.room = room;

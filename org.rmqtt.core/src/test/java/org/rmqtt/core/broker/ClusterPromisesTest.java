@@ -1,0 +1,161 @@
+package org.rmqtt.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.core.cluster.TestNet.until;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.Verdict;
+import org.rmqtt.core.cluster.Cluster;
+import org.rmqtt.core.cluster.TestNet;
+import org.rmqtt.core.hook.TestHooks;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.Command.NodeRef;
+
+/** Single cases of what {@link ClusterFaultsTest} meets by chance, or not at all: a publisher at node 1, a subscriber at node 2. */
+class ClusterPromisesTest {
+    private final TestBrokers brokers = new TestBrokers(3);
+    private final TestNet net = brokers.net;
+    private final TestClient publisher = new TestClient("publisher");
+    private final TestClient subscriber = new TestClient("subscriber");
+
+    @BeforeEach
+    void begin() {
+        connect(publisher, 1);
+        connect(subscriber, 2);
+        subscriber.subscribe("t", QoS.EXACTLY_ONCE).join();
+        net.settle();
+    }
+
+    @AfterEach
+    void close() {
+        brokers.close();
+    }
+
+    private boolean connect(TestClient client, long node) {
+        return brokers.connect(client, node, 0).orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    private ClientRecord inState(String clientId) {
+        return brokers.broker(1).cluster().stateMachine().client(clientId);
+    }
+
+    private void leaveWaiting(String text) {
+        subscriber.lose(true);
+        until("the subscriber has left", () -> !inState("subscriber").isOnline());
+        publisher.publish("t", text, QoS.EXACTLY_ONCE);
+        until("it is acknowledged", publisher::isQuiet);
+    }
+
+    private void expect(String... texts) {
+        until("all have come", () -> subscriber.taken().size() >= texts.length && subscriber.isQuiet());
+        assertThat(subscriber.taken()).containsExactly(texts);
+    }
+
+    @Test
+    void onlyMessagesForCleanSessionsAreAcknowledgedWhileTheirNodeIsSilent() {
+        TestClient clean = TestClient.clean("clean");
+        TestClient other = new TestClient("other");
+        connect(clean, 2);
+        connect(other, 1);
+        clean.subscribe("c", QoS.AT_LEAST_ONCE).join();
+        net.settle();
+        net.mute(1, 2);
+
+        publisher.publish("t", "kept", QoS.AT_LEAST_ONCE);
+        other.publish("c", "not kept", QoS.AT_LEAST_ONCE);
+        until("the node is suspected", other::isQuiet);
+        assertThat(publisher.acknowledged()).isEmpty();
+
+        net.mend(1, 2);
+        expect("kept");
+        until("it is acknowledged", publisher::isQuiet);
+    }
+
+    @Test
+    void theLastNodeThatEndsKeepsWhatOnlyItHas() {
+        leaveWaiting("waits");
+        for (long node = 1; node <= 3; node++) {
+            brokers.shutDown(node).join();
+            brokers.kill(List.of(node));
+        }
+        List.of(3L, 2L, 1L).forEach(brokers::start);
+
+        assertThat(connect(subscriber, 1)).isTrue();
+        expect("waits");
+    }
+
+    @Test
+    void aNodeThatHasJustLeftBeginsNoSecondSession() {
+        leaveWaiting("waits");
+        net.leave(3, false);
+
+        assertThatThrownBy(() -> connect(subscriber, 3)).hasMessageContaining("SERVER_UNAVAILABLE");
+        assertThat(connect(new TestClient("newcomer"), 3)).isFalse();
+
+        brokers.join(3);
+        assertThat(connect(subscriber, 3)).isTrue();
+        expect("waits");
+    }
+
+    @Test
+    void aRepeatIsAuthorisedAsAnyMessage() {
+        publisher.turnDeaf();
+        TestClient witness = new TestClient("witness");
+        connect(witness, 1);
+        witness.subscribe("allowed", QoS.AT_LEAST_ONCE).join();
+        publisher.publish("allowed", "smuggled", QoS.EXACTLY_ONCE);
+        until("it is routed", () -> !witness.taken().isEmpty());
+        Authorizer rule = (client, action, topic, qos, retain) -> topic.equals("t") ? Verdict.DENY : Verdict.ABSTAIN;
+        TestHooks.add(brokers.broker(3).hooks(), rule);
+
+        publisher.changeTopics("t");
+        connect(publisher, 3);
+        until("it is answered", publisher::isQuiet);
+        witness.publish("t", "honest", QoS.EXACTLY_ONCE);
+
+        expect("honest");
+    }
+
+    @Test
+    void publishersGoOnWhenASessionIsGivenUp() {
+        leaveWaiting("waits");
+        List<Long> copies = inState("subscriber").inbox().copies();
+        long third = 6 - copies.get(0) - copies.get(1);
+        List<NodeRef> lives = copies.stream().map(net::ref).toList();
+        brokers.kill(copies);
+        lives.forEach(life -> net.apply(new Command.NodeDown(life, 1)));
+        TestClient late = TestClient.clean("late");
+        connect(late, third);
+        late.publish("t", "held", QoS.AT_LEAST_ONCE);
+        net.settle();
+        assertThat(late.acknowledged()).isEmpty();
+
+        new NodeRuntime(brokers.broker(third))
+                .giveUp(copies)
+                .toCompletableFuture()
+                .join();
+
+        until("it is acknowledged", late::isQuiet);
+    }
+
+    @Test
+    void operatorsSeeForHowLongSessionsHaveHadOneCopy() {
+        Cluster cluster = brokers.broker(2).cluster();
+        assertThat(cluster.gauges()).containsEntry("cluster.copies.one.seconds", 0L);
+        List<NodeRef> lives = List.of(net.ref(1), net.ref(3));
+        brokers.kill(List.of(1L, 3L));
+        lives.forEach(life -> net.apply(new Command.NodeDown(life, 1)));
+
+        until("the figure grows", () -> cluster.gauges().get("cluster.copies.one.seconds") > 0);
+        assertThat(cluster.view().toCompletableFuture().join().figures().get("sessions_with_one_copy_for_seconds"))
+                .isPositive();
+    }
+}
