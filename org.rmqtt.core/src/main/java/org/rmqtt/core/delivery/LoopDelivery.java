@@ -188,9 +188,7 @@ public final class LoopDelivery {
         begin(message);
         Match matched = match;
         long routedAt = index;
-        if (message.qos() != QoS.AT_MOST_ONCE) {
-            keeping.track(message);
-        }
+        keeping.track(message);
         forwarder.offer(message, Arrays.copyOf(nodes, nodeCount), routedAt, waited(message));
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {

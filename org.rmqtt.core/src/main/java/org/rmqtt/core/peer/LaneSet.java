@@ -82,6 +82,10 @@ public final class LaneSet implements Forwarder {
     private final Queue<MovedClient> moved = new ArrayDeque<>();
     private final Queue<GoneNode> gone = new ArrayDeque<>();
     private final Map<Long, OutLane> ending = new HashMap<>();
+
+    /** Lanes to lives that have ended unseen, or have left, until clients have been followed and nothing is being routed. */
+    private final Map<NodeRef, OutLane> replaced = new HashMap<>();
+
     private boolean flushScheduled;
 
     /** What one command has changed: a life of a node ends behind its clients. */
@@ -307,6 +311,9 @@ public final class LaneSet implements Forwarder {
         OutLane lane = out.get(peer.id());
         if (lane != null && lane.peer().incarnation() < peer.incarnation()) {
             catchUp();
+            openLane(peer);
+            // what was left for the life before goes first
+            catchUp();
         }
         return openLane(peer);
     }
@@ -314,8 +321,9 @@ public final class LaneSet implements Forwarder {
     private OutLane openLane(NodeRef peer) {
         OutLane lane = out.get(peer.id());
         if (lane != null && lane.peer().incarnation() < peer.incarnation()) {
-            routeAgain(out.remove(peer.id()));
-            lane = out.get(peer.id());
+            replaced.put(lane.peer(), lane);
+            loop().execute(this::catchUp);
+            lane = null;
         }
         if (lane == null) {
             lane = newLane(peer);
@@ -509,12 +517,14 @@ public final class LaneSet implements Forwarder {
             if (!moved.isEmpty()) {
                 MovedClient next = moved.poll();
                 long from = next.from().id();
-                rerouting.follow(next, ending.containsKey(from) ? ending.get(from) : out.get(from));
+                rerouting.follow(next, replaced.getOrDefault(next.from(), ending.getOrDefault(from, out.get(from))));
             } else if (!gone.isEmpty()) {
                 GoneNode next = gone.poll();
                 onGone(next.node(), next.how(), next.index(), next.up());
             } else if (!news.isEmpty()) {
                 begin(news.poll());
+            } else if (!replaced.isEmpty()) {
+                routeAgain(replaced.remove(replaced.keySet().iterator().next()));
             } else {
                 return any;
             }
@@ -584,6 +594,8 @@ public final class LaneSet implements Forwarder {
     void end() {
         out.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
         out.clear();
+        replaced.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
+        replaced.clear();
         copies.values().forEach(OutLane::end);
         copies.clear();
         contents.values().forEach(OutLane::end);

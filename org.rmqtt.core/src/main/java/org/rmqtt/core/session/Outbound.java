@@ -593,7 +593,7 @@ public final class Outbound {
                 // a crash has come between the record that says so and the end of this one
                 sent--;
                 entry.settle();
-            } else if (sent > 0 && entry.packetId() != 0 && withClient.add(entry.packetId())) {
+            } else if (sent > 0 && entry.packetId() != 0) {
                 sent--;
                 Inflight inflight = new Inflight(
                         entry.packetId(),
@@ -605,7 +605,7 @@ public final class Outbound {
                 inflight.kept = entry;
                 underWay.add(inflight);
             } else {
-                sent = entry.packetId() == 0 ? sent : 0;
+
                 restore(Queued.of(entry));
             }
             lastId = entry.packetId() == 0 ? lastId : entry.packetId();

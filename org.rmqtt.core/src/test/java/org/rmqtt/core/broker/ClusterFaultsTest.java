@@ -76,6 +76,8 @@ class ClusterFaultsTest {
         /** It hears of commands late, and of all at once. */
         LAG,
         LEAVE,
+        /** It is declared down without hearing of it, and misses that another one has a new life. */
+        DOWN_AND_RESTART,
         FULL,
         SLOW_DISK,
         /** It dies and comes back with an empty disk. */
@@ -237,6 +239,16 @@ class ClusterFaultsTest {
             case LAG -> {
                 net.lag(node);
                 yield () -> net.heal(node);
+            }
+            case DOWN_AND_RESTART -> {
+                NodeRef life = net.ref(node);
+                net.lag(node);
+                net.apply(new Command.NodeDown(life, 1));
+                Runnable start = kill(List.of(other), false);
+                yield () -> {
+                    start.run();
+                    net.heal(node);
+                };
             }
             case FULL -> {
                 brokers.setRoom(node, false);
