@@ -32,7 +32,9 @@ public final class DiskJournal implements Journal, Closeable {
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
-    private static final int READ_BYTES = 64 * 1024;
+
+    /** Two blocks of {@link Places}: the records of one session lie far apart, and what is between them is read for nothing. */
+    private static final int READ_BYTES = 8 * 1024;
 
     /** What nobody waits for is written this much later: most messages are acknowledged by then, and never written. */
     private static final long LINGER_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
