@@ -6,6 +6,7 @@ import java.util.function.LongConsumer;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.journal.Kept;
@@ -123,7 +124,7 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
             run();
         } else {
             count();
-            if (qos() == QoS.EXACTLY_ONCE) {
+            if (waitsForCopies()) {
                 inbox.whenKept(this);
             }
         }
@@ -207,6 +208,12 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
         }
     }
 
+    /** A will does at a primary that is no copy yet: the next one would not learn that the client has had it. */
+    private boolean waitsForCopies() {
+        return (flags & 3) == QoS.EXACTLY_ONCE.value()
+                || message().origin().kind() == Origin.Kind.LASTWILL && inbox != null && !inbox.isSettled();
+    }
+
     private void count() {
         if (!isCounted) {
             isCounted = true;
@@ -216,7 +223,7 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
 
     @Override
     public boolean maySend(Runnable otherwise) {
-        if ((flags & 3) != QoS.EXACTLY_ONCE.value() || isKept) {
+        if (isKept || !waitsForCopies()) {
             return true;
         }
         whenKept = otherwise;

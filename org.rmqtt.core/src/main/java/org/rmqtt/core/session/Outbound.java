@@ -11,6 +11,7 @@ import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -112,7 +113,7 @@ public final class Outbound {
                 && queue.isEmpty()
                 && resend == null
                 && mayWrite(qos)
-                && !(isKept && qos == QoS.EXACTLY_ONCE)
+                && !(isKept && (qos == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL))
                 && memory.admitsAtOnce(message, qos)
                 && takeToken();
         Kept kept = isKept ? keep(message, qos, retain, subscriptionIds, share) : null;

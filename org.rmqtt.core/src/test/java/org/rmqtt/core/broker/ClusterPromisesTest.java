@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.core.cluster.TestNet.until;
@@ -9,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Verdict;
@@ -103,6 +107,42 @@ class ClusterPromisesTest {
         brokers.join(3);
         assertThat(connect(subscriber, 3)).isTrue();
         expect("waits");
+    }
+
+    @Test
+    void aWillComesOnceToAClientThatPassesANodeWithAFullDisk() {
+        long full = 6
+                - inState("subscriber").inbox().copies().stream()
+                        .mapToLong(node -> node)
+                        .sum();
+        brokers.setRoom(full, false);
+        connect(subscriber, full);
+        Origin dead = new Origin(Origin.Kind.LASTWILL, 2, "dead", null, null);
+        new NodeRuntime(brokers.broker(2))
+                .publish(new Message(
+                        "t",
+                        "will#".getBytes(UTF_8),
+                        QoS.AT_LEAST_ONCE,
+                        false,
+                        MessageProperties.NONE,
+                        dead,
+                        System.currentTimeMillis()));
+        NodeRuntime there = new NodeRuntime(brokers.broker(full));
+        until(
+                "it is there",
+                () -> !subscriber.taken().isEmpty()
+                        || there.client("subscriber")
+                                        .toCompletableFuture()
+                                        .join()
+                                        .orElseThrow()
+                                        .queueMessages()
+                                > 0);
+        connect(subscriber, 2);
+        brokers.setRoom(full, true);
+        net.settle();
+        publisher.publish("t", "later", QoS.EXACTLY_ONCE);
+        until("the later one has come", () -> subscriber.taken().contains("later"));
+        assertThat(subscriber.taken()).containsExactlyInAnyOrder("will", "later");
     }
 
     @Test
