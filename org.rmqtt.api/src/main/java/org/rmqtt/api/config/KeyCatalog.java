@@ -16,6 +16,7 @@ public interface KeyCatalog {
                 || key.endsWith("token")
                 || key.endsWith("secret")
                 || key.endsWith("headers")
+                || key.contains("headers.")
                 || key.endsWith("redis.url")
                 || key.endsWith("redis-cluster.urls");
     }
@@ -30,4 +31,11 @@ public interface KeyCatalog {
      *     message names the key, the value and what is allowed
      */
     Object convert(String plugin, String key, Object value);
+
+    /** A value as it may be shown: a rule may have a password. */
+    static String masked(String entry) {
+        return entry.replaceAll(
+                "(?is)(\\b(?:pass|pw)\\w*[\"']?\\s*=\\s*)(?:\"{3}.*?\"{3}|'{3}.*?'{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|[^,}\\s]+)",
+                "$1\"***\"");
+    }
 }

@@ -265,4 +265,17 @@ public sealed interface ValueType {
             return "a list of texts";
         }
     }
+
+    /** One text, blanks and all, or a list of texts. */
+    record Choices() implements ValueType {
+        @Override
+        public String[] convert(Object value) {
+            return (String[]) new Texts().convert(value instanceof String ? List.of(value) : value);
+        }
+
+        @Override
+        public String allowed() {
+            return "a text or a list of texts";
+        }
+    }
 }

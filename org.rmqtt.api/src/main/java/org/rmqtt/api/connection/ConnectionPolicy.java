@@ -90,6 +90,8 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
      * @param maxSubscriptions of one client; 0 for no limit
      * @param maxTopicAliases topic aliases from the client
      * @param maxPacketSize the largest packet in bytes
+     * @param publishesPerSecond of one connection, which is not read while it is over; 0 for no limit
+     * @param bytesPerSecond likewise
      */
     public record Limits(
             int maxClientIdLength,
@@ -97,7 +99,20 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
             int maxTopicLevels,
             int maxSubscriptions,
             int maxTopicAliases,
-            int maxPacketSize) {}
+            int maxPacketSize,
+            int publishesPerSecond,
+            long bytesPerSecond) {
+        /** As fast as the client likes. */
+        public Limits(
+                int maxClientIdLength,
+                QoS maxQos,
+                int maxTopicLevels,
+                int maxSubscriptions,
+                int maxTopicAliases,
+                int maxPacketSize) {
+            this(maxClientIdLength, maxQos, maxTopicLevels, maxSubscriptions, maxTopicAliases, maxPacketSize, 0, 0);
+        }
+    }
 
     /**
      * Lifetimes.

@@ -26,4 +26,9 @@ public interface ListenerInfo {
 
     /** How many were closed at once because a limit was reached. */
     long refused();
+
+    /** Whether it lets clients in that have neither credentials nor a certificate. */
+    default boolean admitsAnybody() {
+        return false;
+    }
 }

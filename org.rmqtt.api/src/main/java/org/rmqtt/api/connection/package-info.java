@@ -6,7 +6,7 @@
  * imports {@code [1.0,1.1)}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package org.rmqtt.api.connection;
 
 import org.osgi.annotation.bundle.Export;

@@ -6,6 +6,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 
 /** Something that has happened. */
@@ -91,6 +92,10 @@ public sealed interface BrokerEvent {
 
     /** An UNSUBSCRIBE has come, one event for each filter as the client wrote it. */
     record UnsubscribeReceived(ClientInfo client, String filter, long timeMillis) implements OfFilter {}
+
+    /** A client may not publish to a topic or subscribe to a filter; the reason names the rule. */
+    record AccessDenied(ClientInfo client, Authorizer.Action action, String topic, String reason, long timeMillis)
+            implements OfClient {}
 
     /** A subscription was made or replaced. */
     record SessionSubscribed(ClientInfo client, String filter, SubscriptionOptions options, long timeMillis)

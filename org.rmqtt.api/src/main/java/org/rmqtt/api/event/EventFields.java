@@ -70,6 +70,11 @@ public final class EventFields {
             return client(nodeId, e.client()).put("topic", e.filter());
         } else if (event instanceof BrokerEvent.SessionUnsubscribed e) {
             return client(nodeId, e.client()).put("topic", e.filter());
+        } else if (event instanceof BrokerEvent.AccessDenied e) {
+            return client(nodeId, e.client())
+                    .put("access", e.action().name().toLowerCase(Locale.ROOT))
+                    .put("topic", e.topic())
+                    .put("reason", e.reason());
         }
         return addMessage(nodeId, event);
     }

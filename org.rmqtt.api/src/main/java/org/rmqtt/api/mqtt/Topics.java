@@ -1,5 +1,9 @@
 package org.rmqtt.api.mqtt;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * The rules of topic names and topic filters, MQTT 5.0 section 4.7. UTF-8 well-formedness is the codec's business; these
  * methods look at characters only.
@@ -123,6 +127,54 @@ public final class Topics {
             f = filterEnd + 1;
             t = topicEnd + 1;
         }
+    }
+
+    /** Whether a valid filter matches every topic name that another one matches. */
+    public static boolean covers(String wide, String narrow) {
+        if (hidesDollar(wide, narrow)) {
+            return false;
+        }
+        String[] outer = wide.split("/", -1);
+        // no topic is the empty text, so there is a further level
+        String[] inner =
+                (narrow.equals("#") || narrow.equals("/#") ? narrow.replace("#", "+/#") : narrow).split("/", -1);
+        for (int i = 0; i < outer.length; i++) {
+            if (outer[i].equals("#")) {
+                return true;
+            }
+            if (i == inner.length || inner[i].equals("#") || !outer[i].equals("+") && !outer[i].equals(inner[i])) {
+                return false;
+            }
+        }
+        return outer.length == inner.length;
+    }
+
+    /** The filter for those topic names that both of two valid filters match; nothing if there is none. */
+    public static Optional<String> common(String one, String other) {
+        if (hidesDollar(one, other) || hidesDollar(other, one)) {
+            return Optional.empty();
+        }
+        List<String> first = List.of(one.split("/", -1));
+        List<String> second = List.of(other.split("/", -1));
+        List<String> both = new ArrayList<>();
+        for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
+            String a = i < first.size() ? first.get(i) : null;
+            String b = i < second.size() ? second.get(i) : null;
+            if ("#".equals(a) || "#".equals(b)) {
+                List<String> rest = "#".equals(a) ? second : first;
+                both.addAll(rest.subList(i, rest.size()));
+                break;
+            }
+            if (a == null || b == null || !a.equals(b) && !a.equals("+") && !b.equals("+")) {
+                return Optional.empty();
+            }
+            both.add(a.equals("+") ? b : a);
+        }
+        return Optional.of(String.join("/", both)).filter(filter -> !filter.isEmpty());
+    }
+
+    private static boolean hidesDollar(String filter, String other) {
+        return other.startsWith("$") && (filter.startsWith("+") || filter.startsWith("#"));
     }
 
     private static int levelEnd(String s, int from) {

@@ -1,5 +1,6 @@
 package org.rmqtt.api.security;
 
+import java.util.Objects;
 import org.rmqtt.api.mqtt.ReasonCode;
 
 /** What an {@link Authenticator} says. */
@@ -13,15 +14,39 @@ public sealed interface AuthDecision {
     /** User name or password is wrong. */
     AuthDecision BAD_CREDENTIALS = new Deny(ReasonCode.BAD_USER_NAME_OR_PASSWORD, null);
 
-    /** Not known here. */
-    record Unknown() implements AuthDecision {}
+    /** Nobody can tell now; the client may try again. */
+    AuthDecision UNAVAILABLE = new Deny(ReasonCode.SERVER_UNAVAILABLE, "authentication is not available");
+
+    /**
+     * Not known here.
+     *
+     * @param otherwise what holds if no other authenticator knows the client either; null leaves that to {@code allow_anonymous}. An
+     *     {@link Allow} counts only if there is no other authenticator: it is for clients that have not proved who they are
+     */
+    record Unknown(AuthDecision otherwise) implements AuthDecision {
+        /** Leaves it to the others. */
+        public Unknown() {
+            this(null);
+        }
+    }
 
     /**
      * The client may connect.
      *
      * @param superuser no authoriser is asked for it
+     * @param grant what else holds for this connection
      */
-    record Allow(boolean superuser) implements AuthDecision {}
+    record Allow(boolean superuser, Grant grant) implements AuthDecision {
+        /** The grant is not null. */
+        public Allow {
+            Objects.requireNonNull(grant, "grant");
+        }
+
+        /** Without attributes, end and rules. */
+        public Allow(boolean superuser) {
+            this(superuser, Grant.NONE);
+        }
+    }
 
     /**
      * The client may not connect.

@@ -18,4 +18,19 @@ public interface Authenticator {
      * @return the decision, now or later
      */
     CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password);
+
+    /** Whether this is asked about clients without a user name also where anonymous clients are allowed. */
+    default boolean looksAtAnonymous() {
+        return false;
+    }
+
+    /**
+     * Looks at a connected client again, since some authenticator has changed. Who is denied is disconnected.
+     *
+     * @param letIn whether this authenticator has let the client in
+     * @return what it would say to its CONNECT now, as far as it can tell at once and without the password
+     */
+    default AuthDecision review(ClientInfo client, boolean letIn) {
+        return letIn ? new AuthDecision.Allow(client.superuser(), client.grant()) : AuthDecision.UNKNOWN;
+    }
 }

@@ -28,4 +28,21 @@ public interface Authorizer {
      * @param retain the RETAIN flag of a PUBLISH
      */
     Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain);
+
+    /** What an authoriser says to all requests of one kind. */
+    enum Stance {
+        /** It depends on the request. */
+        DECIDES,
+        /** It has no opinion on any. */
+        ABSTAINS,
+        /** It allows all. */
+        ALLOWS,
+        /** It denies all. */
+        DENIES
+    }
+
+    /** What holds for a client until the rules change. One that may do everything is not asked about at all. */
+    default Stance stance(ClientInfo client, Action action) {
+        return Stance.DECIDES;
+    }
 }

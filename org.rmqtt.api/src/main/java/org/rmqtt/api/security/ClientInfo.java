@@ -1,6 +1,8 @@
 package org.rmqtt.api.security;
 
+import java.net.InetAddress;
 import org.rmqtt.api.connection.ConnectionInfo;
+import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
 
 /**
@@ -11,6 +13,38 @@ import org.rmqtt.api.mqtt.MqttVersion;
  * @param version the protocol version
  * @param superuser whether an authenticator has said that it may do everything
  * @param connection addresses, listener, certificate
+ * @param grant what its authenticator has said of it
+ * @param password knows the password of its CONNECT again
  */
 public record ClientInfo(
-        String clientId, String username, MqttVersion version, boolean superuser, ConnectionInfo connection) {}
+        String clientId,
+        String username,
+        MqttVersion version,
+        boolean superuser,
+        ConnectionInfo connection,
+        Grant grant,
+        PasswordDigest password) {
+    /** A client without a password, of which no authenticator has said more. */
+    public ClientInfo(
+            String clientId, String username, MqttVersion version, boolean superuser, ConnectionInfo connection) {
+        this(clientId, username, version, superuser, connection, Grant.NONE, PasswordDigest.NONE);
+    }
+
+    /** The same client as an authenticator has let it in. */
+    public ClientInfo with(AuthDecision.Allow allow) {
+        return allow.superuser() == superuser && allow.grant().equals(grant)
+                ? this
+                : new ClientInfo(clientId, username, version, allow.superuser(), connection, allow.grant(), password);
+    }
+
+    /** The address of the client, without its port. */
+    public InetAddress address() {
+        return connection.remote().getAddress();
+    }
+
+    /** Whether it has a user name that is its own word, and not that of a certificate. */
+    public boolean claimsName() {
+        return username != null
+                && connection.policy().access().certificateName() == ConnectionPolicy.CertificateName.NONE;
+    }
+}

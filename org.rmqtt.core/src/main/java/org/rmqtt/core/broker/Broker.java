@@ -2,9 +2,11 @@ package org.rmqtt.core.broker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.mqtt.Message;
@@ -13,10 +15,12 @@ import org.rmqtt.core.client.ConnectLimits;
 import org.rmqtt.core.client.ConnectionCloser;
 import org.rmqtt.core.client.LoopConnections;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.client.NodeAccess;
 import org.rmqtt.core.client.ReadingHold;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.PublisherHold;
+import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Deliveries;
@@ -120,7 +124,8 @@ final class Broker implements AutoCloseable {
         keptClients = new KeptClients(cluster);
         cluster.keptBy(keptClients);
         cluster.startAlone();
-        gate = new LoopContexts(connections, limits);
+        gate = new LoopContexts(
+                connections, limits, new NodeAccess(hooks, counters, connections, this::subscriptionsOf));
         keptRetained = new KeptRetained(retained);
         KeptInboxes inboxes = new KeptInboxes(deliveries, loops, registry, keptClients::sessionOf);
         keptClients.whenMoved(inboxes::moved);
@@ -190,6 +195,10 @@ final class Broker implements AutoCloseable {
     /** The loop on which messages of the broker itself are routed. */
     SessionLoop systemLoop() {
         return loops.get(0);
+    }
+
+    CompletionStage<List<RouteView>> subscriptionsOf(String clientId) {
+        return cluster.read(state -> Views.subscriptions(state, clientId));
     }
 
     Services services() {
@@ -267,6 +276,7 @@ final class Broker implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        hooks.whenAccessChanges(() -> {});
         closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
         connections.forEach(LoopConnections::stop);
         cluster.close();

@@ -15,6 +15,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.config.Settings;
@@ -90,6 +91,7 @@ public final class BrokerComponent {
         offer(context, StateMachine.class, broker.cluster().stateMachine());
         offer(context, SessionLoops.class, loops);
         offer(context, ConnectionGate.class, broker.gate());
+        offer(context, AccessControl.class, broker.gate().access());
         offer(context, BrokerRuntime.class, runtime);
         offer(context, HooksHolder.class, broker::hooks);
         offer(context, EventsHolder.class, broker::events);

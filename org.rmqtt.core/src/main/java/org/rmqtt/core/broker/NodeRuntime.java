@@ -141,7 +141,7 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<List<RouteView>> subscriptions(String clientId) {
-        return broker.cluster().read(state -> Views.subscriptions(state, clientId));
+        return broker.subscriptionsOf(clientId);
     }
 
     @Override

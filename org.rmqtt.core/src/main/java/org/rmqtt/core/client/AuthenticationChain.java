@@ -1,91 +1,149 @@
 package org.rmqtt.core.client;
 
+import java.util.Arrays;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.hook.Ranked;
-import org.rmqtt.core.metrics.Counter;
 
 /** Asks the authenticators one after the other. Confined to the connection's loop. */
 final class AuthenticationChain {
-    private final ClientConnection client;
-    private final ClientInfo info;
-    private final byte[] password;
-    private final Consumer<Boolean> onAllowed;
-    private final Consumer<Refusal> onRefused;
+    private static final AuthDecision NOBODY_KNOWS =
+            new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "nobody knows these credentials");
+
+    private final Hooks hooks;
+    private final ClientInfo client;
+    private final int version;
     private final Ranked.Named<Authenticator>[] authenticators;
     private int next;
+    private Outcome otherwise;
 
-    AuthenticationChain(
-            ClientConnection client,
-            ClientInfo info,
-            byte[] password,
-            Consumer<Boolean> onAllowed,
-            Consumer<Refusal> onRefused) {
+    /**
+     * What has come of it.
+     *
+     * @param decision Allow or Deny
+     * @param by the bundle that has decided; null if the listener has
+     * @param version that of the authenticators who were asked
+     */
+    record Outcome(AuthDecision decision, String by, int version) {}
+
+    AuthenticationChain(Hooks hooks, ClientInfo client) {
+        this.hooks = hooks;
         this.client = client;
-        this.info = info;
-        this.password = password;
-        this.onAllowed = onAllowed;
-        this.onRefused = onRefused;
-        this.authenticators =
-                client.context().services().hooks().authenticators().all();
+        this.version = hooks.authenticators().version();
+        this.authenticators = hooks.authenticators().all();
     }
 
-    /** RMQTT's rule: a client without a user name is not asked about where anonymous clients are allowed. */
-    void start() {
-        if (info.username() == null && allowsAnonymous()) {
-            client.context().counters().add(Counter.AUTH_ANONYMOUS);
-            onAllowed.accept(false);
-        } else {
-            askNext();
+    /** Why a gatekeeper keeps a client out, or null. */
+    static Refusal barred(Hooks hooks, ClientInfo client) {
+        for (Ranked.Named<Gatekeeper> each : hooks.gatekeepers().all()) {
+            try {
+                Optional<AuthDecision.Deny> deny = each.service().bars(client);
+                if (deny.isPresent()) {
+                    return Refusal.of(deny.get());
+                }
+            } catch (RuntimeException | LinkageError e) {
+                hooks.failed(each.name(), e);
+                return Refusal.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
+            }
         }
+        return null;
     }
 
-    private boolean allowsAnonymous() {
-        return info.connection().policy().access().allowAnonymous();
-    }
-
-    private void askNext() {
+    /** Asks about a CONNECT; the outcome comes at once or later, on the loop. */
+    void authenticate(byte[] password, SessionLoop loop, Consumer<Outcome> then) {
         if (next == authenticators.length) {
-            nobodyKnows();
+            then.accept(nobodyKnows());
             return;
         }
         Ranked.Named<Authenticator> asked = authenticators[next++];
         CompletionStage<AuthDecision> stage;
         try {
-            stage = asked.service().authenticate(info, password);
+            stage = isAsked(asked.service())
+                    ? asked.service().authenticate(client, password)
+                    : CompletableFuture.completedFuture(AuthDecision.UNKNOWN);
         } catch (RuntimeException | LinkageError e) {
-            failed(asked.name(), e);
-            return;
+            stage = CompletableFuture.failedFuture(e);
         }
-        Later.on(client.connection().loop(), stage, this::decided, failure -> failed(asked.name(), failure));
+        Later.orNow(
+                loop,
+                stage,
+                decision -> {
+                    Outcome outcome = take(decision, asked.name());
+                    if (outcome != null) {
+                        then.accept(outcome);
+                    } else if (version == hooks.authenticators().version()) {
+                        authenticate(password, loop, then);
+                    } else {
+                        new AuthenticationChain(hooks, client).authenticate(password, loop, then);
+                    }
+                },
+                failure -> {
+                    hooks.failed(asked.name(), failure);
+                    then.accept(take(AuthDecision.UNAVAILABLE, asked.name()));
+                });
     }
 
-    private void decided(AuthDecision decision) {
-        if (decision instanceof AuthDecision.Allow allow) {
-            onAllowed.accept(allow.superuser());
-        } else if (decision instanceof AuthDecision.Deny deny) {
-            String detail = deny.reasonString() == null ? "an authenticator said no" : deny.reasonString();
-            onRefused.accept(new Refusal(deny.reason(), detail));
-        } else {
-            askNext();
+    /** Asks about a connected client. It stays what it is if who has let it in is not there, or if somebody fails. */
+    Outcome review(String letInBy) {
+        Outcome same = new Outcome(new AuthDecision.Allow(client.superuser(), client.grant()), letInBy, version);
+        if (letInBy != null
+                && Arrays.stream(authenticators).noneMatch(each -> each.name().equals(letInBy))) {
+            return same;
         }
+        for (Ranked.Named<Authenticator> each : authenticators) {
+            try {
+                Outcome outcome = isAsked(each.service())
+                        ? take(
+                                Objects.requireNonNull(each.service()
+                                        .review(client, each.name().equals(letInBy))),
+                                each.name())
+                        : null;
+                if (outcome != null) {
+                    return outcome;
+                }
+            } catch (RuntimeException | LinkageError e) {
+                hooks.failed(each.name(), e);
+                return same;
+            }
+        }
+        return nobodyKnows();
     }
 
-    private void nobodyKnows() {
-        if (allowsAnonymous()) {
-            client.context().counters().add(Counter.AUTH_ANONYMOUS);
-            onAllowed.accept(false);
-        } else {
-            onRefused.accept(new Refusal(ReasonCode.NOT_AUTHORIZED, "nobody knows these credentials"));
-        }
+    /** RMQTT's rule: a client without a user name is not asked about where anonymous clients are allowed. */
+    private boolean isAsked(Authenticator authenticator) {
+        return client.username() != null || !allowsAnonymous() || authenticator.looksAtAnonymous();
     }
 
-    private void failed(String name, Throwable failure) {
-        client.context().services().hooks().failed(name, failure);
-        onRefused.accept(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "authentication is not available"));
+    private boolean allowsAnonymous() {
+        return client.connection().policy().access().allowAnonymous();
+    }
+
+    /** Null if the next one is to be asked. */
+    private Outcome take(AuthDecision decision, String by) {
+        if (!(decision instanceof AuthDecision.Unknown unknown)) {
+            return new Outcome(decision, by, version);
+        }
+        boolean counts = unknown.otherwise() instanceof AuthDecision.Deny
+                || unknown.otherwise() instanceof AuthDecision.Allow && authenticators.length == 1;
+        if (otherwise == null && counts) {
+            otherwise = new Outcome(unknown.otherwise(), by, version);
+        }
+        return null;
+    }
+
+    private Outcome nobodyKnows() {
+        return otherwise != null
+                ? otherwise
+                : new Outcome(allowsAnonymous() ? AuthDecision.ALLOW : NOBODY_KNOWS, null, version);
     }
 }

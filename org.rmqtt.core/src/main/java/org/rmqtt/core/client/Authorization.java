@@ -1,90 +1,213 @@
 package org.rmqtt.core.client;
 
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.hook.Ranked;
 
-/**
- * Asks the authorisers about one request. Usually they all know at once: then {@link #decide} answers without allocating
- * anything. Confined to the client's loop.
- */
+/** What one client may do: asks its own rules, then the authorisers, and keeps what they say. Confined to the client's loop. */
 final class Authorization {
     private final Hooks hooks;
-    private final SessionLoop loop;
-
-    Authorization(Hooks hooks, SessionLoop loop) {
-        this.hooks = hooks;
-        this.loop = loop;
-    }
+    private final Ranked<Authorizer> authorizers;
+    private final KeptVerdicts.Room room;
+    private SessionLoop loop;
+    private ClientInfo client;
+    private KeptVerdicts kept;
+    private int version;
+    private int stamp;
+    private boolean publishesFreely;
+    private boolean subscribesFreely;
+    private boolean isClosed;
 
     /** One question. */
-    record Request(ClientInfo client, Authorizer.Action action, String topic, QoS qos, boolean retain) {}
+    record Request(Authorizer.Action action, String topic, QoS qos, boolean retain) {
+        boolean is(Authorizer.Action otherAction, String otherTopic, QoS otherQos, boolean otherRetain) {
+            return action == otherAction && qos == otherQos && retain == otherRetain && topic.equals(otherTopic);
+        }
+    }
+
+    Authorization(Hooks hooks, KeptVerdicts.Room room, SessionLoop loop, ClientInfo client) {
+        this.hooks = hooks;
+        this.authorizers = hooks.authorizers();
+        this.room = room;
+        this.loop = loop;
+        reset(client);
+    }
+
+    /** The connection has moved; nothing was being asked. */
+    void moved(SessionLoop newLoop) {
+        loop = newLoop;
+    }
+
+    /** Forgets what was said: the rules have changed, or what the client is. */
+    void reset(ClientInfo now) {
+        client = now;
+        version = authorizers.version();
+        stamp++;
+        publishesFreely = stance(hooks, client, Authorizer.Action.PUBLISH) == Authorizer.Stance.ALLOWS;
+        subscribesFreely = stance(hooks, client, Authorizer.Action.SUBSCRIBE) == Authorizer.Stance.ALLOWS;
+        if (kept != null) {
+            kept.clear();
+        }
+    }
+
+    /** What all authorisers together say to every request of a kind. */
+    static Authorizer.Stance stance(Hooks hooks, ClientInfo client, Authorizer.Action action) {
+        if (client.superuser()) {
+            return Authorizer.Stance.ALLOWS;
+        }
+        if (!client.grant().rules().isEmpty()) {
+            return Authorizer.Stance.DECIDES;
+        }
+        for (Ranked.Named<Authorizer> each : hooks.authorizers().all()) {
+            try {
+                Authorizer.Stance stance = each.service().stance(client, action);
+                if (stance != Authorizer.Stance.ABSTAINS) {
+                    return stance;
+                }
+            } catch (RuntimeException | LinkageError e) {
+                hooks.failed(each.name(), e);
+                return Authorizer.Stance.DECIDES;
+            }
+        }
+        return Authorizer.Stance.ALLOWS;
+    }
+
+    /** Another number whenever what has been said may not hold any more; never 0. */
+    int stamp() {
+        if (version != authorizers.version()) {
+            reset(client);
+        }
+        return stamp;
+    }
 
     /** Whether nobody has a say, so that no request need be made. */
-    boolean isOpen(ClientInfo client) {
-        return client.superuser() || hooks.authorizers().isEmpty();
+    boolean isOpen(Authorizer.Action action) {
+        stamp();
+        return action == Authorizer.Action.PUBLISH ? publishesFreely : subscribesFreely;
+    }
+
+    /** Whether it is known without asking that a message may be published. */
+    boolean isAllowed(Message message) {
+        if (isOpen(Authorizer.Action.PUBLISH)) {
+            return true;
+        }
+        Permission known = kept == null
+                ? null
+                : kept.get(Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());
+        return known != null && known.allowed();
     }
 
     /**
-     * Asks.
+     * Answers a request.
      *
      * @param onLater gets the answer on the loop if it is not known at once
      * @return the answer, or null if it comes later
      */
-    Boolean decide(Request request, Consumer<Boolean> onLater) {
-        return isOpen(request.client())
-                ? Boolean.TRUE
-                : ask(request, hooks.authorizers().all(), 0, onLater);
+    Permission decide(Request request, Consumer<Permission> onLater) {
+        if (isOpen(request.action)) {
+            return Permission.UNDISPUTED;
+        }
+        Permission known = kept == null ? null : kept.get(request.action, request.topic, request.qos, request.retain);
+        return known == null ? ask(request, onLater) : known;
     }
 
-    private Boolean ask(Request request, Ranked.Named<Authorizer>[] authorizers, int from, Consumer<Boolean> onLater) {
-        for (int i = from; i < authorizers.length; i++) {
-            Verdict verdict = ask(authorizers[i], request);
+    /** As {@link #decide}, but always from those who have a say, with their reason. */
+    Permission ask(Request request, Consumer<Permission> onLater) {
+        return client.superuser() ? Permission.SUPERUSER : new Question(request, onLater).begin();
+    }
+
+    /** Gives back the room of what is kept. */
+    void close() {
+        isClosed = true;
+        if (kept != null) {
+            kept.clear();
+        }
+    }
+
+    /** The way of one request through the authorisers. */
+    private final class Question {
+        private final Request request;
+        private final Consumer<Permission> onLater;
+        private final int askedAt = stamp();
+        private final Ranked.Named<Authorizer>[] all = authorizers.all();
+        private int next;
+        private long holdsMillis = Verdict.UNTIL_CHANGE;
+        private boolean hasWaited;
+
+        Question(Request request, Consumer<Permission> onLater) {
+            this.request = request;
+            this.onLater = onLater;
+        }
+
+        Permission begin() {
+            Optional<Verdict.Known> own = TopicRule.decide(
+                    client.grant().rules(), request.action, request.topic, request.qos, request.retain);
+            return own.isPresent() ? take(own.get()) : askNext();
+        }
+
+        private Permission askNext() {
+            if (next == all.length) {
+                return keep(Permission.UNDISPUTED);
+            }
+            Verdict verdict;
+            try {
+                verdict = Objects.requireNonNull(all[next++]
+                        .service()
+                        .authorize(client, request.action, request.topic, request.qos, request.retain));
+            } catch (RuntimeException | LinkageError e) {
+                verdict = failed(e);
+            }
+            return take(verdict);
+        }
+
+        private Verdict failed(Throwable failure) {
+            hooks.failed(all[next - 1].name(), failure);
+            return new Verdict.Unavailable(null, false);
+        }
+
+        private Permission take(Verdict verdict) {
             if (verdict instanceof Verdict.Known known) {
-                return known.allowed();
+                holdsMillis = Math.min(holdsMillis, known.holdsMillis());
+                return keep(new Permission(known, true));
+            } else if (verdict instanceof Verdict.Abstain abstain) {
+                holdsMillis = Math.min(holdsMillis, abstain.holdsMillis());
+                return askNext();
+            } else if (verdict instanceof Verdict.Unavailable unavailable) {
+                return Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
             }
-            if (verdict instanceof Verdict.Later later) {
-                int next = i + 1;
-                String name = authorizers[i].name();
-                Later.on(
-                        loop, later.stage(), answer -> settle(answer, request, authorizers, next, onLater), failure -> {
-                            hooks.failed(name, failure);
-                            onLater.accept(false);
-                        });
-                return null;
+            hasWaited = true;
+            Later.on(loop, ((Verdict.Later) verdict).stage(), this::answered, failure -> answered(failed(failure)));
+            return null;
+        }
+
+        private void answered(Verdict verdict) {
+            // those who are next may have been replaced meanwhile
+            Permission permission =
+                    verdict instanceof Verdict.Abstain && stamp() != askedAt ? ask(request, onLater) : take(verdict);
+            if (permission != null) {
+                onLater.accept(permission);
             }
         }
-        return Boolean.TRUE;
-    }
 
-    private Verdict ask(Ranked.Named<Authorizer> authorizer, Request request) {
-        try {
-            return Objects.requireNonNull(authorizer
-                    .service()
-                    .authorize(request.client(), request.action(), request.topic(), request.qos(), request.retain()));
-        } catch (RuntimeException | LinkageError e) {
-            hooks.failed(authorizer.name(), e);
-            return Verdict.DENY;
-        }
-    }
-
-    private void settle(
-            Verdict answer,
-            Request request,
-            Ranked.Named<Authorizer>[] authorizers,
-            int next,
-            Consumer<Boolean> onLater) {
-        Boolean decision = answer instanceof Verdict.Known known
-                ? (Boolean) known.allowed()
-                : ask(request, authorizers, next, onLater);
-        if (decision != null) {
-            onLater.accept(decision);
+        /** A filter seldom comes twice: it is worth the memory only if asking takes time. */
+        private Permission keep(Permission permission) {
+            if (holdsMillis > 0
+                    && !isClosed
+                    && stamp() == askedAt
+                    && (hasWaited || request.action == Authorizer.Action.PUBLISH)) {
+                kept = kept == null ? new KeptVerdicts(room) : kept;
+                kept.put(request, permission, holdsMillis);
+            }
+            return permission;
         }
     }
 }

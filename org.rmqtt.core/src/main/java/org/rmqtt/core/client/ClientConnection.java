@@ -1,8 +1,11 @@
 package org.rmqtt.core.client;
 
+import java.util.Locale;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionHandler;
+import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Auth;
@@ -54,6 +57,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     private static final long LEAST_WATCH_NANOS = 100_000_000;
 
+    /** A client that is over its rates goes on in steps, and not with a timer for each packet. */
+    private static final long LEAST_PAUSE_NANOS = 10_000_000;
+
+    private static final int LOGGED_TOPIC_CHARS = 256;
+
     private enum State {
         CONNECTING,
         CONNECTED,
@@ -73,6 +81,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** The place in the list of {@link LoopConnections}, or -1. */
     int place = -1;
 
+    // set when it has been let in
+    private Authorization authorization;
+    private AccessReview review;
+
     // set when CONNECTED
     private Session session;
     private ClientInfo client;
@@ -84,6 +96,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private PublishFlow publishes;
     private SubscribeFlow subscribes;
     private EnhancedAuthFlow authentication;
+
+    /** Null without limits. */
+    private Throttle throttle;
 
     ClientConnection(Connection connection, LoopContexts contexts) {
         this.connection = connection;
@@ -120,6 +135,71 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return state != State.CLOSED;
     }
 
+    // ---- what it may do
+
+    NodeAccess nodeAccess() {
+        return contexts.access();
+    }
+
+    Authorization authorization() {
+        return authorization;
+    }
+
+    AccessReview review() {
+        return review;
+    }
+
+    /** The authenticators have let the client in; the will may be null. */
+    void letIn(ClientInfo info, AuthenticationChain.Outcome login, Authorization.Request will) {
+        authorization = nodeAccess().authorization(connection.loop(), info);
+        review = new AccessReview(this, login, will);
+    }
+
+    /** The authenticators have looked at it again. */
+    void becomes(ClientInfo now) {
+        if (now != client) {
+            client = now;
+            session.setClient(now);
+            authorization.reset(now);
+        }
+    }
+
+    /** Tells listeners and the log of a request that is refused. */
+    void denied(Authorization.Request request, Permission permission) {
+        String reason = Objects.requireNonNullElse(permission.verdict().reason(), "an authoriser said no");
+        context.news().denied(client, request.action(), request.topic(), reason);
+        if (nodeAccess().mayLog(context.loop())) {
+            String topic = request.topic().substring(0, Math.min(request.topic().length(), LOGGED_TOPIC_CHARS));
+            LOG.atInfo()
+                    .addKeyValue(CLIENT_ID, name())
+                    .log(
+                            "client {} at {} may not {} to {}: {}",
+                            name(),
+                            remote(),
+                            request.action().name().toLowerCase(Locale.ROOT),
+                            topic,
+                            reason);
+        }
+    }
+
+    /** The client may not stay; its session does. */
+    void expel(ReasonCode reason, String detail) {
+        LOG.atInfo()
+                .addKeyValue(CLIENT_ID, name())
+                .log("client {} at {} is disconnected: {}", name(), remote(), detail);
+        disconnect(reason, detail);
+    }
+
+    /** Does not read for as long as the client is over its rates. */
+    private void slowDown(long nowNanos) {
+        long nanos = throttle.waitNanos(nowNanos);
+        if (nanos > 0 && (holds & Hold.RATE.bit()) == 0) {
+            context.counters().add(Counter.THROTTLED);
+            hold(Hold.RATE);
+            context.loop().schedule(() -> release(Hold.RATE), Math.max(nanos, LEAST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+        }
+    }
+
     // ---- the transport calls
 
     @Override
@@ -153,6 +233,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private void onConnectedPacket(MqttPacket packet) {
         if (packet instanceof Publish publish) {
             publishes.onPublish(publish);
+            if (throttle != null) {
+                long now = System.nanoTime();
+                throttle.published(publish.topic().length() + publish.payload().length, now);
+                slowDown(now);
+            }
         } else if (packet instanceof PubAck ack) {
             acknowledged(session.outbound().onPubAck(ack), "PUBACK");
         } else if (packet instanceof PubRec rec) {
@@ -201,6 +286,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     @Override
     public void onReceived(int bytes) {
         count(Counter.BYTES_RECEIVED, bytes);
+        if (throttle != null) {
+            long now = System.nanoTime();
+            throttle.read(bytes, now);
+            slowDown(now);
+        }
     }
 
     @Override
@@ -225,6 +315,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onClosed(Throwable cause) {
+        if (authorization != null) {
+            authorization.close();
+        }
         if (state == State.CONNECTED) {
             String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
             leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why);
@@ -306,7 +399,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     /** A session that ends with its connection ends when the log says so: commands of it may be under way before this. */
-    private void leave(boolean willIsOwed, long expirySeconds, ReasonCode reason, String detail) {
+    private void leave(boolean withWill, long expirySeconds, ReasonCode reason, String detail) {
+        boolean willIsOwed = withWill && !review.isWillDenied();
         Session left = session;
         gone(reason, detail);
         left.detach(detail);
@@ -347,6 +441,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** The connection has moved to the loop of its session. */
     void moved() {
         context = contexts.of(connection.loop());
+        authorization.moved(connection.loop());
     }
 
     /** CONNECT is accepted; the session is attached. */
@@ -366,6 +461,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                 itsClient.clientId(),
                 itsClient.username(),
                 itsClient.connection().remoteText());
+        ConnectionPolicy.Limits limits = itsClient.connection().policy().limits();
+        if (limits.publishesPerSecond() > 0 || limits.bytesPerSecond() > 0) {
+            throttle = new Throttle(limits, System.nanoTime());
+        }
         publishes = new PublishFlow(this);
         subscribes = new SubscribeFlow(this);
         contexts.connections(context.loop()).add(this);
@@ -388,12 +487,13 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     // ---- Keep Alive
 
     /** Once a second. */
-    void tick(long nowNanos) {
+    void tick(long nowNanos, long nowMillis) {
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
         } else {
             session.outbound().retry(nowNanos);
         }
+        review.tick(nowMillis);
     }
 
     /** When a short Keep Alive may be over. */
@@ -410,7 +510,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** A client that is not read because of the broker is not late; one that does not read itself may be. */
     private boolean isLate(long nowNanos) {
-        boolean heldByBroker = (holds & ~Hold.UNWRITABLE.bit()) != 0;
+        boolean heldByBroker = (holds & ~Hold.UNWRITABLE.bit()) != 0
+                || throttle != null && -throttle.waitNanos(nowNanos) < keepAliveNanos;
         return !heldByBroker && keepAliveNanos > 0 && nowNanos - connection.lastReadNanos() > keepAliveNanos;
     }
 

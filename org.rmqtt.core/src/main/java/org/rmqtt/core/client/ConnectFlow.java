@@ -13,8 +13,11 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Grant;
+import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
@@ -51,6 +54,7 @@ final class ConnectFlow {
     private EnhancedAuthFlow enhanced;
     private Reply.Claimed claim;
     private Session claimed;
+    private SubscriptionCheck inherited;
     private boolean arrivalAwaited;
     private long generation;
     private boolean closed;
@@ -85,7 +89,14 @@ final class ConnectFlow {
         String clientId =
                 first.clientId().isEmpty() ? UUID.randomUUID().toString().replace("-", "") : first.clientId();
         String username = ConnectCheck.username(first, connection.info());
-        info = new ClientInfo(clientId, username, first.version(), false, connection.info());
+        info = new ClientInfo(
+                clientId,
+                username,
+                first.version(),
+                false,
+                connection.info(),
+                Grant.NONE,
+                PasswordDigest.of(first.password()));
         client.context().news().connectReceived(info, connect);
         Refusal refusal = check.refusal();
         if (contexts.limits().isShuttingDown()) {
@@ -96,6 +107,8 @@ final class ConnectFlow {
                 && first.will().retain()
                 && !services().retained().isAvailable()) {
             refusal = new Refusal(ReasonCode.RETAIN_NOT_SUPPORTED, "retained messages are switched off");
+        } else if (refusal == null) {
+            refusal = AuthenticationChain.barred(services().hooks(), info);
         }
         if (refusal != null) {
             refuse(refusal);
@@ -109,49 +122,77 @@ final class ConnectFlow {
         client.context().counters().add(Counter.AUTHENTICATE);
         String method = connect.properties().string(Property.AUTHENTICATION_METHOD);
         if (method != null) {
-            enhanced = EnhancedAuthFlow.forConnect(client, info, method, this::authenticated, this::refuse);
+            enhanced = EnhancedAuthFlow.forConnect(
+                    client,
+                    info,
+                    method,
+                    () -> authenticated(new AuthenticationChain.Outcome(AuthDecision.ALLOW, "the method " + method, 0)),
+                    this::refuse);
             if (enhanced != null) {
                 enhanced.begin(connect.properties().binary(Property.AUTHENTICATION_DATA));
             }
         } else {
-            new AuthenticationChain(client, info, connect.password(), this::authenticated, this::refuse).start();
+            new AuthenticationChain(services().hooks(), info)
+                    .authenticate(connect.password(), connection.loop(), this::authenticated);
         }
     }
 
-    private void authenticated(boolean superuser) {
+    private void authenticated(AuthenticationChain.Outcome login) {
+        if (login.decision() instanceof AuthDecision.Deny deny) {
+            refuse(Refusal.of(deny));
+            return;
+        }
+        if (login.by() == null) {
+            client.context().counters().add(Counter.AUTH_ANONYMOUS);
+        }
         if (closed) {
             return;
         }
-        if (superuser) {
-            info = new ClientInfo(info.clientId(), info.username(), info.version(), true, info.connection());
-        }
-        if (connect.will() == null) {
-            admit();
+        info = info.with((AuthDecision.Allow) login.decision());
+        if (info.grant().endMillis() <= System.currentTimeMillis()) {
+            refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
-        Authorization authorization =
-                new Authorization(client.context().services().hooks(), connection.loop());
-        Authorization.Request request = new Authorization.Request(
-                info,
-                Authorizer.Action.PUBLISH,
-                connect.will().topic(),
-                connect.will().qos(),
-                connect.will().retain());
-        Boolean allowed = authorization.decide(request, this::willAuthorized);
-        if (allowed != null) {
-            willAuthorized(allowed);
+        Authorization.Request will = connect.will() == null
+                ? null
+                : new Authorization.Request(
+                        Authorizer.Action.PUBLISH,
+                        connect.will().topic(),
+                        connect.will().qos(),
+                        connect.will().retain());
+        client.letIn(info, login, will);
+        Permission permission =
+                will == null ? Permission.UNDISPUTED : client.authorization().decide(will, this::willAuthorized);
+        if (permission != null) {
+            willAuthorized(permission);
         }
     }
 
     /** A will is a PUBLISH that the client asks for in advance. */
-    private void willAuthorized(boolean allowed) {
+    private void willAuthorized(Permission permission) {
         if (closed) {
             return;
         }
-        if (allowed) {
+        if (!permission.allowed()) {
+            refuse(new Refusal(
+                    permission.isCertain() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SERVER_UNAVAILABLE,
+                    permission.explained("not authorised to publish the will to its topic")));
+        } else if (connect.cleanStart() || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
             admit();
         } else {
-            refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "not authorised to publish the will to its topic"));
+            SubscriptionCheck.run(client, this::subscriptionsChecked);
+        }
+    }
+
+    /** The session may be from the time of other rules, or of another user. */
+    private void subscriptionsChecked(SubscriptionCheck checked) {
+        inherited = checked;
+        if (checked.isCertain()) {
+            admit();
+        } else {
+            refuse(new Refusal(
+                    ReasonCode.SERVER_UNAVAILABLE,
+                    "nobody can say now whether it may have the subscriptions of its session"));
         }
     }
 
@@ -304,9 +345,12 @@ final class ConnectFlow {
             abandon(expiry);
             return;
         }
-        if (contexts.limits().isShuttingDown()) {
+        Refusal meanwhile = contexts.limits().isShuttingDown()
+                ? SHUTTING_DOWN
+                : AuthenticationChain.barred(services().hooks(), info);
+        if (meanwhile != null) {
             abandon(expiry);
-            refuse(SHUTTING_DOWN);
+            refuse(meanwhile);
             return;
         }
         int keepAlive = check.keepAliveSeconds();
@@ -334,10 +378,21 @@ final class ConnectFlow {
         LOG.atDebug()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log("client {} at {} is connected, epoch {}", info.clientId(), client.remote(), claim.epoch());
+        if (inherited == null) {
+            claimed.outbound().allowAll();
+        } else if (claim.sessionPresent()) {
+            inherited.enforce();
+        }
         claimed.outbound()
                 .attach(connection, info.connection().policy(), info.version().isV5(), check.receiveMaximum());
         connection.resumeReading();
         connect = null;
+        if (inherited != null && inherited.count() != claimed.subscriptions()) {
+            // the connection before has changed them meanwhile
+            client.review().again();
+        } else {
+            client.review().look();
+        }
     }
 
     /** Another node still sends the session; the claim is final, so a connection that cannot wait leaves it offline. */

@@ -15,18 +15,14 @@ final class EnhancedAuthFlow {
     private final Connection connection;
     private final ClientInfo info;
     private final String method;
-    private Consumer<Boolean> onAllowed;
+    private Runnable onAllowed;
     private Consumer<Refusal> onRefused;
     private EnhancedAuthenticator.Exchange exchange;
     private byte[] finalData;
     private boolean isConnected;
 
     private EnhancedAuthFlow(
-            ClientConnection client,
-            ClientInfo info,
-            String method,
-            Consumer<Boolean> onAllowed,
-            Consumer<Refusal> onRefused) {
+            ClientConnection client, ClientInfo info, String method, Runnable onAllowed, Consumer<Refusal> onRefused) {
         this.client = client;
         this.connection = client.connection();
         this.info = info;
@@ -37,11 +33,7 @@ final class EnhancedAuthFlow {
 
     /** The flow for a CONNECT, or null if the method is unknown and the client has been refused [MQTT5-4.12.0-1]. */
     static EnhancedAuthFlow forConnect(
-            ClientConnection client,
-            ClientInfo info,
-            String method,
-            Consumer<Boolean> onAllowed,
-            Consumer<Refusal> onRefused) {
+            ClientConnection client, ClientInfo info, String method, Runnable onAllowed, Consumer<Refusal> onRefused) {
         if (client.context().services().hooks().enhanced(method) == null) {
             onRefused.accept(
                     new Refusal(ReasonCode.BAD_AUTHENTICATION_METHOD, "there is no authentication method " + method));
@@ -93,7 +85,7 @@ final class EnhancedAuthFlow {
 
     /** A connected client proves again who it is; if it fails it is disconnected [MQTT5-4.12.1-2]. */
     private void reauthenticate(Auth auth) {
-        onAllowed = superuser -> {
+        onAllowed = () -> {
             connection.send(new Auth(ReasonCode.SUCCESS, properties(finalData)));
             resume();
         };
@@ -139,7 +131,7 @@ final class EnhancedAuthFlow {
         } else {
             exchange = null;
             finalData = step.data();
-            onAllowed.accept(false);
+            onAllowed.run();
         }
     }
 

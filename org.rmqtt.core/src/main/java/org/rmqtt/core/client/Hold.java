@@ -14,6 +14,8 @@ enum Hold {
     STORAGE,
     /** This node is about to route by another table. */
     RETURN,
+    /** The client is over the rates of its listener. */
+    RATE,
     /** The client does not read what it is sent. */
     UNWRITABLE;
 

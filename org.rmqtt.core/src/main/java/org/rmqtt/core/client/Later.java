@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
@@ -24,5 +25,17 @@ final class Later {
                 onValue.accept(value);
             }
         }));
+    }
+
+    /** As {@link #on}, but at once if the answer is there; on the loop. */
+    static <T> void orNow(
+            SessionLoop loop, CompletionStage<T> stage, Consumer<? super T> onValue, Consumer<Throwable> onFailure) {
+        CompletableFuture<T> future = stage instanceof CompletableFuture ? stage.toCompletableFuture() : null;
+        T value = future != null && future.isDone() && !future.isCompletedExceptionally() ? future.getNow(null) : null;
+        if (value == null) {
+            on(loop, stage, onValue, onFailure);
+        } else {
+            onValue.accept(value);
+        }
     }
 }

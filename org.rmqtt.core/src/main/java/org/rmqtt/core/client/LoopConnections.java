@@ -65,8 +65,9 @@ public final class LoopConnections {
             return;
         }
         long now = System.nanoTime();
+        long nowMillis = System.currentTimeMillis();
         for (int i = connections.size() - 1; i >= 0; i--) {
-            connections.get(i).tick(now);
+            connections.get(i).tick(now, nowMillis);
         }
         context.loop().schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
     }

@@ -12,9 +12,11 @@ public final class LoopContexts implements ConnectionGate {
     private final LoopContext[] all;
     private final LoopConnections[] connections;
     private final ConnectLimits limits;
+    private final NodeAccess access;
 
     /** The connections in the order of their loops. */
-    public LoopContexts(List<LoopConnections> connections, ConnectLimits limits) {
+    public LoopContexts(List<LoopConnections> connections, ConnectLimits limits, NodeAccess access) {
+        this.access = access;
         this.all = connections.stream().map(LoopConnections::context).toArray(LoopContext[]::new);
         this.connections = connections.toArray(LoopConnections[]::new);
         this.limits = limits;
@@ -35,5 +37,10 @@ public final class LoopContexts implements ConnectionGate {
 
     ConnectLimits limits() {
         return limits;
+    }
+
+    /** Who may do what. */
+    public NodeAccess access() {
+        return access;
     }
 }

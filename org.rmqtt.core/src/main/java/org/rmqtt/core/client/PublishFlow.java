@@ -75,7 +75,7 @@ final class PublishFlow {
         this.context = client.context();
         this.session = client.session();
         this.policy = client.client().connection().policy();
-        this.authorization = new Authorization(context.services().hooks(), context.loop());
+        this.authorization = client.authorization();
         this.acknowledgements = new Acknowledgements(client, session.transfer());
         this.keeping = context.delivery().keeping();
         this.v5 = client.isV5();
@@ -194,8 +194,7 @@ final class PublishFlow {
         } else if (levels > 0 && Topics.levels(message.topic()) > levels) {
             Incoming incoming = new Incoming(message, message.qos(), packetId, NOW);
             refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, "more than " + levels + " topic levels");
-        } else if (context.services().hooks().publishInterceptors().isEmpty()
-                && authorization.isOpen(client.client())) {
+        } else if (context.services().hooks().publishInterceptors().isEmpty() && authorization.isAllowed(message)) {
             accept(message, message.qos(), packetId, NOW);
         } else {
             intercept(new Incoming(message, message.qos(), packetId, NOW));
@@ -298,26 +297,32 @@ final class PublishFlow {
 
     private void authorize(Incoming incoming) {
         Message message = incoming.message();
-        Authorization.Request request = new Authorization.Request(
-                client.client(), Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());
-        Boolean allowed = authorization.decide(request, later -> {
+        Authorization.Request request =
+                new Authorization.Request(Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());
+        Permission permission = authorization.decide(request, later -> {
             client.release(Hold.ANSWER);
-            authorized(later, incoming);
+            authorized(request, later, incoming);
         });
-        if (allowed == null) {
+        if (permission == null) {
             client.hold(Hold.ANSWER);
         } else {
-            authorized(allowed, incoming);
+            authorized(request, permission, incoming);
         }
     }
 
-    private void authorized(boolean allowed, Incoming incoming) {
-        if (allowed) {
+    private void authorized(Authorization.Request request, Permission permission, Incoming incoming) {
+        if (permission.allowed()) {
             accept(incoming.message(), incoming.qos(), incoming.packetId(), incoming.delaySeconds());
-        } else {
-            context.counters().add(Counter.PUBLISH_AUTH_ERROR);
-            refuse(incoming, ReasonCode.NOT_AUTHORIZED, "not authorised to publish to this topic");
+            return;
         }
+        context.counters().add(Counter.PUBLISH_AUTH_ERROR);
+        client.denied(request, permission);
+        refuse(
+                incoming,
+                new Interception.Refuse(
+                        ReasonCode.NOT_AUTHORIZED,
+                        permission.explained("not authorised to publish to this topic"),
+                        permission.verdict().disconnect()));
     }
 
     // ---- the broker has the message

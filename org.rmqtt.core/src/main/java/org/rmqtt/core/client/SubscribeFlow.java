@@ -46,7 +46,7 @@ final class SubscribeFlow {
         this.context = client.context();
         this.session = client.session();
         this.policy = client.client().connection().policy();
-        this.authorization = new Authorization(context.services().hooks(), context.loop());
+        this.authorization = client.authorization();
         this.v5 = client.isV5();
     }
 
@@ -56,9 +56,11 @@ final class SubscribeFlow {
         final ReasonCode[] codes;
         final List<Command.Filter> wanted;
         final List<Integer> places;
+        final int stamp;
         int next;
 
-        Pending(Subscribe packet) {
+        Pending(Subscribe packet, int stamp) {
+            this.stamp = stamp;
             this.packet = packet;
             int filters = packet.entries().size();
             this.codes = new ReasonCode[filters];
@@ -78,7 +80,7 @@ final class SubscribeFlow {
                 return;
             }
         }
-        proceed(new Pending(packet));
+        proceed(new Pending(packet, authorization.stamp()));
     }
 
     /** Ends the connection of a client whose filter is none by MQTT: an empty one, a misplaced wildcard, a bad ShareName. */
@@ -145,35 +147,39 @@ final class SubscribeFlow {
 
     /** Asks whether the client may subscribe; false if the answer comes later and the flow goes on then. */
     private boolean authorize(Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
-        if (authorization.isOpen(client.client())) {
-            authorized(true, pending, place, filter, options);
+        if (authorization.isOpen(Authorizer.Action.SUBSCRIBE)) {
+            authorized(Permission.UNDISPUTED, pending, place, filter, options);
             return true;
         }
-        Authorization.Request request = new Authorization.Request(
-                client.client(), Authorizer.Action.SUBSCRIBE, filter.filter(), options.qos(), false);
-        Boolean allowed = authorization.decide(request, later -> {
+        Permission permission = authorization.decide(request(filter, options), later -> {
             if (client.isOpen()) {
                 client.release(Hold.ANSWER);
                 authorized(later, pending, place, filter, options);
                 proceed(pending);
             }
         });
-        if (allowed == null) {
+        if (permission == null) {
             client.hold(Hold.ANSWER);
             return false;
         }
-        authorized(allowed, pending, place, filter, options);
+        authorized(permission, pending, place, filter, options);
         return true;
     }
 
+    private static Authorization.Request request(TopicFilter filter, SubscriptionOptions options) {
+        return new Authorization.Request(Authorizer.Action.SUBSCRIBE, filter.filter(), options.qos(), false);
+    }
+
     private void authorized(
-            boolean allowed, Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
-        if (allowed) {
+            Permission permission, Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
+        if (permission.allowed()) {
+            session.outbound().allow(filter.filter());
             QoS granted = options.qos().min(policy.limits().maxQos());
             pending.wanted.add(new Command.Filter(filter, options.withQos(granted)));
             pending.places.add(place);
         } else {
             context.counters().add(Counter.SUBSCRIBE_AUTH_ERROR);
+            client.denied(request(filter, options), permission);
             pending.codes[place] = ReasonCode.NOT_AUTHORIZED;
         }
     }
@@ -217,6 +223,9 @@ final class SubscribeFlow {
             return;
         }
         session.setSubscriptions(subscribed.total());
+        if (pending.stamp != authorization.stamp()) {
+            client.review().again();
+        }
         for (int i = 0; i < pending.places.size(); i++) {
             pending.codes[pending.places.get(i)] = Subscribing.granted(
                     session, pending.wanted.get(i), subscribed.grants().get(i));

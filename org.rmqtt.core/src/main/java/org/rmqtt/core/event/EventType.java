@@ -15,6 +15,7 @@ public enum EventType {
     UNSUBSCRIBE_RECEIVED,
     SESSION_SUBSCRIBED,
     SESSION_UNSUBSCRIBED,
+    ACCESS_DENIED,
     MESSAGE_PUBLISHED,
     MESSAGE_DELIVERED,
     MESSAGE_ACKED,
@@ -26,7 +27,7 @@ public enum EventType {
     }
 
     private boolean isOfMessage() {
-        return name().startsWith("MESSAGE_");
+        return this == ACCESS_DENIED || name().startsWith("MESSAGE_");
     }
 
     /** The simple name of the event's class. */
@@ -38,7 +39,7 @@ public enum EventType {
         return name.toString();
     }
 
-    /** All types but those that come with every message. */
+    /** All types but those that may come with every message. */
     static long exceptMessages() {
         long bits = 0;
         for (EventType type : values()) {

@@ -7,6 +7,7 @@ import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
+import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.slf4j.Logger;
@@ -19,10 +20,13 @@ public final class Hooks {
     private final Counters counters;
     private final Ranked<Authenticator> authenticators = new Ranked<>();
     private final Ranked<Authorizer> authorizers = new Ranked<>();
+    private final Ranked<Gatekeeper> gatekeepers = new Ranked<>();
     private final Ranked<PublishInterceptor> publishInterceptors = new Ranked<>();
     private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
     private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
+
+    private volatile Runnable onAccessChanged = () -> {};
 
     /** No hooks yet. */
     public Hooks(Counters counters) {
@@ -37,6 +41,27 @@ public final class Hooks {
     /** The authorisers. */
     public Ranked<Authorizer> authorizers() {
         return authorizers;
+    }
+
+    /** The gatekeepers. */
+    public Ranked<Gatekeeper> gatekeepers() {
+        return gatekeepers;
+    }
+
+    /** Sets who is told, on any thread, that authenticators or authorisers may have changed. */
+    public void whenAccessChanges(Runnable task) {
+        onAccessChanged = task;
+    }
+
+    void accessChanged() {
+        onAccessChanged.run();
+    }
+
+    /** Nothing stands in for the services of a bundle any more. */
+    public void dismiss(String bundle) {
+        if (gatekeepers.dismiss(bundle) | authenticators.dismiss(bundle) | authorizers.dismiss(bundle)) {
+            accessChanged();
+        }
     }
 
     /** The publish interceptors. */

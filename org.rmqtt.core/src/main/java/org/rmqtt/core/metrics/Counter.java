@@ -14,6 +14,14 @@ public enum Counter {
     CONNACK_UNAVAILABLE("client.connack.unavailable.error"),
     AUTHENTICATE("client.authenticate"),
     AUTH_ANONYMOUS("client.auth.anonymous"),
+    /** Connections ended with their credentials. */
+    AUTH_EXPIRED("client.auth.expired"),
+    /** Verdicts of authorisers for which there was no room. */
+    VERDICT_DISPLACED("client.auth.verdicts.displaced"),
+    /** Subscriptions ended because they are not allowed any more. */
+    SUBSCRIPTION_REVOKED("client.subscribe.revoked"),
+    /** Times that a client was not read because it was over a rate. */
+    THROTTLED("client.throttled"),
     SUBSCRIBE("client.subscribe"),
     UNSUBSCRIBE("client.unsubscribe"),
     SUBSCRIBE_ERROR("client.subscribe.error"),

@@ -8,6 +8,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.event.EventType;
 import org.rmqtt.core.metrics.Counter;
@@ -139,6 +140,15 @@ public final class News {
             emit(
                     EventType.SESSION_UNSUBSCRIBED,
                     new BrokerEvent.SessionUnsubscribed(client, filter, System.currentTimeMillis()));
+        }
+    }
+
+    /** A request of a client is refused. */
+    public void denied(ClientInfo client, Authorizer.Action action, String topic, String reason) {
+        if (wants(EventType.ACCESS_DENIED)) {
+            emit(
+                    EventType.ACCESS_DENIED,
+                    new BrokerEvent.AccessDenied(client, action, topic, reason, System.currentTimeMillis()));
         }
     }
 

@@ -49,6 +49,7 @@ public final class Outbound {
     private RetainedDebt debt;
     private ClientQueue held;
     private ClientQueue owed;
+    private Revoked revoked;
     private boolean ownIds;
 
     /** Whether the last message that is kept was left for the client to be quicker than the journal. */
@@ -200,7 +201,7 @@ public final class Outbound {
         return tokens == null || tokens.take(session.loop(), this::drain);
     }
 
-    /** Sends a message; false if it is too large for the client. */
+    /** Sends a message; false if it is too large for the client, or withheld. */
     private boolean write(
             Message message,
             QoS qos,
@@ -209,6 +210,11 @@ public final class Outbound {
             SharedFrames frames,
             Share share,
             Kept kept) {
+        if (isWithheld(message)) {
+            SharedCopies.withheld(session, message, qos, share);
+            settle(kept);
+            return false;
+        }
         int packetId = qos == QoS.AT_MOST_ONCE ? 0 : kept == null ? window.nextId() : kept.packetId();
         if (!connection.publish(message, frames, qos, retain, false, packetId, subscriptionIds)) {
             news().dropped(session, message, DropReason.TOO_LARGE);
@@ -330,6 +336,9 @@ public final class Outbound {
         if (debt != null && queue.isEmpty()) {
             payDebt();
         }
+        if (revoked != null && !revoked.isRouted() && queue.isEmpty() && debt == null && held == null) {
+            revoked = null;
+        }
     }
 
     private void payDebt() {
@@ -364,6 +373,35 @@ public final class Outbound {
         }
         debt.add(next);
         drain();
+    }
+
+    // ---- subscriptions that are not allowed any more
+
+    /** What a subscription has brought is not sent; gives what to run on the loop when it has ended. */
+    public Runnable withhold(String filter) {
+        Revoked now = revoked == null ? new Revoked() : revoked;
+        revoked = now;
+        now.add(filter);
+        return () -> {
+            now.unsubscribed(filter);
+            drain();
+        };
+    }
+
+    /** What a filter matches is not withheld. */
+    public void allow(String filter) {
+        if (revoked != null) {
+            revoked.allow(filter);
+        }
+    }
+
+    /** Nothing is withheld. */
+    public void allowAll() {
+        revoked = null;
+    }
+
+    private boolean isWithheld(Message message) {
+        return revoked != null && revoked.withholds(message.topic());
     }
 
     // ---- the connection comes and goes
@@ -434,15 +472,20 @@ public final class Outbound {
     }
 
     private void resend(Inflight inflight) {
-        if (repeat(inflight)) {
+        boolean isWithheld = isWithheld(inflight.message);
+        if (!isWithheld && repeat(inflight)) {
             inflight.sentNanos = System.nanoTime();
             charge(inflight);
+            return;
+        }
+        window.remove(inflight);
+        memory.settled(inflight);
+        settle(inflight.kept);
+        if (isWithheld && inflight.qos == QoS.AT_LEAST_ONCE) {
+            SharedCopies.withheld(session, inflight.message, inflight.qos, inflight.share);
         } else {
-            window.remove(inflight);
-            memory.settled(inflight);
-            settle(inflight.kept);
             SharedCopies.settled(session, inflight.share);
-            news().dropped(session, inflight.message, DropReason.TOO_LARGE);
+            news().dropped(session, inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
         }
     }
 

@@ -295,6 +295,11 @@ public final class Session implements LocalClient {
         return client;
     }
 
+    /** The authenticators say something else of the connected client. */
+    public void setClient(ClientInfo now) {
+        client = now;
+    }
+
     private static int nowSeconds() {
         return (int) (System.currentTimeMillis() / 1000);
     }

@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.metrics.Counter;
@@ -7,7 +9,19 @@ import org.rmqtt.core.routing.Share;
 
 /** What becomes of messages that came to a session by a shared subscription. On the session's loop. */
 final class SharedCopies {
+    /** The next member may be about to lose its subscription too, and would give the message back at once. */
+    private static final long WITHHELD_MILLIS = 100;
+
     private SharedCopies() {}
+
+    /** The client may not have a message any more; another member gets one that came by a shared subscription. */
+    static void withheld(Session session, Message message, QoS qos, Share share) {
+        if (share == null) {
+            session.context().news().dropped(session, message, DropReason.REFUSED);
+        } else {
+            session.loop().schedule(() -> passOn(session, message, qos, share), WITHHELD_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
 
     /** A session is done with a message, by whatever subscription it came. */
     static void settled(Session session, Share share) {

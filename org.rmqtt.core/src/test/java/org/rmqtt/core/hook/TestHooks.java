@@ -13,6 +13,7 @@ public final class TestHooks {
     @SuppressWarnings("unchecked")
     public static void add(Hooks hooks, Authorizer authorizer) {
         hooks.authorizers().add(answering(ServiceReference.class, answering(Bundle.class, "test")), authorizer);
+        hooks.accessChanged();
     }
 
     private static <T> T answering(Class<T> type, Object answer) {

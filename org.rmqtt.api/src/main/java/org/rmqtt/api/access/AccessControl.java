@@ -1,0 +1,39 @@
+package org.rmqtt.api.access;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Verdict;
+
+/** The access control of this node, a service of the core. Thread-safe; nothing blocks. */
+@ProviderType
+public interface AccessControl {
+    /**
+     * The service property, true, of an authenticator, authoriser or gatekeeper that nobody may get past while its bundle is updated.
+     * When it goes, questions for it wait for its successor: ten seconds at most, or until it is {@linkplain #dismiss dismissed}.
+     */
+    String GUARDS = "rmqtt.guards";
+
+    /** What would be said to a request of a client, and why. The authorisers are asked as for a real one. */
+    CompletionStage<Verdict.Known> explain(
+            ClientInfo client, Authorizer.Action action, String topic, QoS qos, boolean retain);
+
+    /**
+     * Closes connections of this node with Administrative action (0x98). Their sessions stay.
+     *
+     * @param wanted says which; it runs on session loops, so it must be quick
+     * @param why for the log and the clients
+     */
+    CompletionStage<Void> disconnect(Predicate<ClientInfo> wanted, String why);
+
+    /** What to tell an operator if a listener beyond loopback lets anybody publish, with the line that ends it. */
+    Optional<String> warning(ListenerInfo listener);
+
+    /** A bundle of this symbolic name has been stopped on purpose: nothing waits for it. */
+    void dismiss(String bundle);
+}

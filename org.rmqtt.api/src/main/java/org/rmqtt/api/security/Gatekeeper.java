@@ -1,0 +1,14 @@
+package org.rmqtt.api.security;
+
+import java.util.Optional;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Keeps clients out whatever their credentials are. Asked about every CONNECT before the authenticators, enhanced authentication
+ * included, and once more before CONNACK. Called on the connection's loop: it must be quick and must not block.
+ */
+@ConsumerType
+public interface Gatekeeper {
+    /** Why a client may not connect; nothing if it may try. */
+    Optional<AuthDecision.Deny> bars(ClientInfo client);
+}

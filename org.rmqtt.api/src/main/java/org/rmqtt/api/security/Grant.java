@@ -1,0 +1,25 @@
+package org.rmqtt.api.security;
+
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What an authenticator says of a client that it lets in. The broker holds to it also when the plug-in has gone.
+ *
+ * @param attributes facts for authorisers, such as a tenant
+ * @param endMillis when the broker ends the connection, in milliseconds since the epoch; or {@link #NEVER}
+ * @param rules looked at before any authoriser is asked
+ */
+public record Grant(Map<String, String> attributes, long endMillis, List<TopicRule> rules) {
+    /** The connection has no end. */
+    public static final long NEVER = Long.MAX_VALUE;
+
+    /** Nothing is said. */
+    public static final Grant NONE = new Grant(Map.of(), NEVER, List.of());
+
+    /** Attributes and rules are copied. */
+    public Grant {
+        attributes = Map.copyOf(attributes);
+        rules = List.copyOf(rules);
+    }
+}

@@ -1,0 +1,7 @@
+/** What security plug-ins have in common. */
+@Export
+@Version("1.0.0")
+package org.rmqtt.api.security.support;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

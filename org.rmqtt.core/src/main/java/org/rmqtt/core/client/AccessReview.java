@@ -1,0 +1,115 @@
+package org.rmqtt.core.client;
+
+import java.util.concurrent.ThreadLocalRandom;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.hook.Hooks;
+import org.rmqtt.core.metrics.Counter;
+
+/** Lets rules and users that change act on one connected client. Confined to its loop. */
+final class AccessReview {
+    private static final int LEAST_RETRY_SECONDS = 5;
+    private static final int MOST_RETRY_SECONDS = 15;
+
+    private final ClientConnection client;
+    private final Authorization.Request will;
+    private String letInBy;
+    private int usersVersion;
+
+    /** The {@linkplain Authorization#stamp stamp} at which will and subscriptions were allowed; 0 if they are to be looked at. */
+    private int checkedAt;
+
+    private int retryInSeconds;
+    private boolean isChecking;
+    private boolean isWillDenied;
+
+    /** For a client that has just been let in; the will may be null. */
+    AccessReview(ClientConnection client, AuthenticationChain.Outcome login, Authorization.Request will) {
+        this.client = client;
+        this.will = will;
+        letInBy = login.by();
+        usersVersion = login.version();
+        checkedAt = client.authorization().stamp();
+    }
+
+    /** Whether the client may not publish its will any more. */
+    boolean isWillDenied() {
+        return isWillDenied;
+    }
+
+    /** Once a second. */
+    void tick(long nowMillis) {
+        if (nowMillis >= client.client().grant().endMillis()) {
+            client.context().counters().add(Counter.AUTH_EXPIRED);
+            client.expel(ReasonCode.MAXIMUM_CONNECT_TIME, "its credentials have expired");
+        } else if (retryInSeconds > 0 && --retryInSeconds == 0) {
+            again();
+        }
+    }
+
+    /** Something could not be settled; not all clients try again at the same time. */
+    void later() {
+        retryInSeconds = ThreadLocalRandom.current().nextInt(LEAST_RETRY_SECONDS, MOST_RETRY_SECONDS);
+    }
+
+    /** The session may have subscriptions that the rules of now have not seen. */
+    void again() {
+        checkedAt = 0;
+        look();
+    }
+
+    /** Does nothing if nothing has changed. */
+    void look() {
+        Hooks hooks = client.context().services().hooks();
+        if (client.isOpen() && usersVersion != hooks.authenticators().version()) {
+            AuthenticationChain.Outcome now = new AuthenticationChain(hooks, client.client()).review(letInBy);
+            letInBy = now.by();
+            usersVersion = now.version();
+            if (now.decision() instanceof AuthDecision.Deny deny) {
+                client.expel(ReasonCode.NOT_AUTHORIZED, Refusal.of(deny).detail());
+            } else {
+                client.becomes(client.client().with((AuthDecision.Allow) now.decision()));
+            }
+        }
+        if (client.isOpen()
+                && !isChecking
+                && checkedAt != client.authorization().stamp()) {
+            checkedAt = client.authorization().stamp();
+            isChecking = true;
+            Permission permission = will == null
+                    ? Permission.UNDISPUTED
+                    : client.authorization().decide(will, this::willChecked);
+            if (permission != null) {
+                willChecked(permission);
+            }
+        }
+    }
+
+    private void willChecked(Permission permission) {
+        if (permission.isCertain()) {
+            isWillDenied = !permission.allowed();
+        } else {
+            later();
+        }
+        if (client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
+            client.session().outbound().allowAll();
+            checked();
+            return;
+        }
+        SubscriptionCheck.run(client, check -> {
+            if (checkedAt == client.authorization().stamp()) {
+                check.enforce();
+            }
+            if (!check.isCertain()) {
+                later();
+            }
+            checked();
+        });
+    }
+
+    private void checked() {
+        isChecking = false;
+        look();
+    }
+}

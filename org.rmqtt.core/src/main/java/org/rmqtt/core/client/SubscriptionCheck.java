@@ -1,0 +1,111 @@
+package org.rmqtt.core.client;
+
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.Session;
+
+/** Asks whether a client may have the subscriptions of its session, one after the other. Confined to the connection's loop. */
+final class SubscriptionCheck {
+    private static final int STEP = 256;
+
+    private final ClientConnection client;
+    private final Consumer<SubscriptionCheck> then;
+    private final List<String> allowed = new ArrayList<>();
+    private final Map<RouteView, Permission> denied = new LinkedHashMap<>();
+    private Iterator<RouteView> left;
+    private boolean isCertain = true;
+
+    private SubscriptionCheck(ClientConnection client, Consumer<SubscriptionCheck> then) {
+        this.client = client;
+        this.then = then;
+    }
+
+    /** Begins; nothing follows if the connection ends meanwhile. */
+    static void run(ClientConnection client, Consumer<SubscriptionCheck> then) {
+        SubscriptionCheck check = new SubscriptionCheck(client, then);
+        Later.on(
+                client.connection().loop(), client.nodeAccess().subscriptions(client.name()), check::begin, failure -> {
+                    check.isCertain = false;
+                    check.begin(List.of());
+                });
+    }
+
+    private void begin(List<RouteView> subscriptions) {
+        left = subscriptions.iterator();
+        proceed();
+    }
+
+    private void proceed() {
+        if (!client.isOpen()) {
+            return;
+        }
+        for (int i = 0; i < STEP; i++) {
+            if (!left.hasNext()) {
+                then.accept(this);
+                return;
+            }
+            RouteView next = left.next();
+            Permission permission = client.authorization().decide(request(next), later -> {
+                take(next, later);
+                proceed();
+            });
+            if (permission == null) {
+                return;
+            }
+            take(next, permission);
+        }
+        client.connection().loop().afterInput(this::proceed);
+    }
+
+    private static Authorization.Request request(RouteView subscription) {
+        return new Authorization.Request(
+                Authorizer.Action.SUBSCRIBE,
+                subscription.filter(),
+                subscription.options().qos(),
+                false);
+    }
+
+    private void take(RouteView subscription, Permission permission) {
+        isCertain &= permission.isCertain();
+        if (permission.allowed() || !permission.isCertain()) {
+            allowed.add(subscription.filter());
+        } else {
+            denied.put(subscription, permission);
+        }
+    }
+
+    /** Whether there was an answer for each. */
+    boolean isCertain() {
+        return isCertain;
+    }
+
+    /** How many there were. */
+    int count() {
+        return allowed.size() + denied.size();
+    }
+
+    /** Ends those that are denied; what they have brought is not sent any more. The session is attached. */
+    void enforce() {
+        Session session = client.session();
+        denied.forEach((subscription, permission) -> {
+            client.denied(request(subscription), permission);
+            client.context().counters().add(Counter.SUBSCRIPTION_REVOKED);
+            Runnable gone = session.outbound().withhold(subscription.filter());
+            Subscribing.unsubscribe(session, subscription.text()).thenAccept(existed -> {
+                if (existed) {
+                    gone.run();
+                } else {
+                    client.review().later();
+                }
+            });
+        });
+        allowed.forEach(session.outbound()::allow);
+    }
+}

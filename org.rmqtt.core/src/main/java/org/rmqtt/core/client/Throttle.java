@@ -1,0 +1,52 @@
+package org.rmqtt.core.client;
+
+import org.rmqtt.api.connection.ConnectionPolicy;
+
+/**
+ * How long a connection has to wait to stay within the rates of its listener. It may be ahead by what one second allows.
+ * Confined to its loop.
+ */
+final class Throttle {
+    private static final long SECOND_NANOS = 1_000_000_000;
+
+    private final ConnectionPolicy.Limits limits;
+
+    // until when what has come so far takes at the rates
+    private long publishesUntil;
+    private long bytesUntil;
+
+    /** One read may bring many packets: they pay one by one, and so pass evenly. */
+    private int unpaidBytes;
+
+    Throttle(ConnectionPolicy.Limits limits, long nowNanos) {
+        this.limits = limits;
+        publishesUntil = nowNanos;
+        bytesUntil = nowNanos;
+    }
+
+    /** Bytes have been read; what is left of the read before is due. */
+    void read(int bytes, long nowNanos) {
+        pay(unpaidBytes, nowNanos);
+        unpaidBytes = bytes;
+    }
+
+    /** A PUBLISH of about so many bytes has been taken. */
+    void published(int bytes, long nowNanos) {
+        pay(Math.min(bytes, unpaidBytes), nowNanos);
+        publishesUntil = after(publishesUntil, 1, limits.publishesPerSecond(), nowNanos);
+    }
+
+    private void pay(int bytes, long nowNanos) {
+        unpaidBytes -= bytes;
+        bytesUntil = after(bytesUntil, bytes, limits.bytesPerSecond(), nowNanos);
+    }
+
+    private static long after(long until, int amount, long rate, long nowNanos) {
+        return rate == 0 ? until : nowNanos + Math.max(0, until - nowNanos) + amount * SECOND_NANOS / rate;
+    }
+
+    /** How long it has to wait; if negative, at least for how long it has been free to send. */
+    long waitNanos(long nowNanos) {
+        return Math.max(publishesUntil - nowNanos, bytesUntil - nowNanos) - SECOND_NANOS;
+    }
+}
