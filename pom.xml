@@ -28,6 +28,11 @@
     <module>org.rmqtt.shell</module>
     <module>org.rmqtt.http.api</module>
     <module>org.rmqtt.web.hook</module>
+    <module>org.rmqtt.acl</module>
+    <module>org.rmqtt.auth.file</module>
+    <module>org.rmqtt.auth.http</module>
+    <module>org.rmqtt.auth.jwt</module>
+    <module>org.rmqtt.ban</module>
     <module>org.rmqtt.session.storage</module>
     <module>org.rmqtt.session.storage.redis</module>
     <module>org.rmqtt.message.storage</module>

@@ -73,6 +73,9 @@
     <snappy.version>1.1.10.12</snappy.version>
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
     <jedis.version>8.0.2</jedis.version>
+    <jose4j.version>0.9.7</jose4j.version>
+    <bouncycastle.version>1.87</bouncycastle.version>
+    <commons-codec.version>1.23.0</commons-codec.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
     <micrometer.version>1.15.12</micrometer.version>
     <!-- that of Micrometer -->

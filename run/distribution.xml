@@ -13,7 +13,7 @@
     <file><source>plugins.README</source><outputDirectory>plugins</outputDirectory><destName>README</destName></file>
   </files>
   <fileSets>
-    <fileSet><directory>../config</directory><outputDirectory>config</outputDirectory></fileSet>
+    <fileSet><directory>../config</directory><outputDirectory>config</outputDirectory><excludes><exclude>passwd</exclude></excludes></fileSet>
     <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>kubernetes.yaml</include><include>grafana-dashboard.json</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
   </fileSets>
 </assembly>

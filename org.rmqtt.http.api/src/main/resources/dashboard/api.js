@@ -1,4 +1,6 @@
 // Calls of the HTTP API. The token stays in this tab.
+import { t } from "/dashboard/words.js";
+
 const KEY = "rmqtt.token";
 
 export const token = {
@@ -35,3 +37,9 @@ export const get = (path, query = {}) => {
     .map(([name, value]) => name + "=" + encodeURIComponent(value));
   return call("GET", path + (parts.length ? "?" + parts.join("&") : ""));
 };
+
+// A change that each node makes; it fails if one of them has not.
+export async function everywhere(method, path, body) {
+  const failed = ((await call(method, path, body)).nodes || []).filter((row) => row.error);
+  if (failed.length) throw new Error(failed.map((row) => t("node") + " " + row.node_id + ": " + row.error).join("\n"));
+}

@@ -57,3 +57,13 @@ export function ask(question, fields = []) {
     dialog.showModal();
   });
 }
+
+// Changes something, says so if that fails, and draws the page again.
+export async function change(action, again) {
+  try {
+    await action();
+  } catch (error) {
+    await ask(error.message);
+  }
+  again();
+}

@@ -1,7 +1,8 @@
 // The pages; each gives an element, and may name seconds after which it is drawn anew.
-import { call, get } from "/dashboard/api.js";
+import { bans, openDoors, rules, users } from "/dashboard/access.js";
+import { call, everywhere, get } from "/dashboard/api.js";
 import { chart, rates } from "/dashboard/charts.js";
-import { ask, button, el, table } from "/dashboard/dom.js";
+import { ask, button, change, el, table } from "/dashboard/dom.js";
 import { t } from "/dashboard/words.js";
 
 const LIMIT = 200;
@@ -10,18 +11,9 @@ const MB = 1024 * 1024;
 const card = (word, value) => el("div", { class: "card" }, el("span", {}, t(word)), el("b", {}, value));
 const state = (good, text) => el("span", { class: good ? "good" : "bad" }, text);
 
-async function change(action, again) {
-  try {
-    await action();
-  } catch (error) {
-    await ask(error.message);
-  }
-  again();
-}
-
 async function overview() {
   const minutes = { minutes: 10 };
-  const [sum, nodes, history, past] = await Promise.all([get("/stats/sum"), get("/nodes"), get("/metrics/history", minutes), get("/stats/history", minutes)]);
+  const [sum, nodes, history, past, doors] = await Promise.all([get("/stats/sum"), get("/nodes"), get("/metrics/history", minutes), get("/stats/history", minutes), get("/listeners")]);
   const stats = sum.stats;
   const known = nodes.filter((node) => node.node_id);
   const first = (answer) => Object.values(answer.nodes).find((node) => node.data) || { data: [] };
@@ -37,6 +29,7 @@ async function overview() {
   return el(
     "section",
     {},
+    openDoors(doors),
     el(
       "div",
       { class: "cards" },
@@ -212,18 +205,14 @@ function streams(rows) {
 async function cluster(again) {
   const [rows, health] = await Promise.all([get("/cluster"), get("/health/check")]);
   const sure = (word, node) => ask(t("really") + ": " + t(word) + " " + node + "?");
-  const told = async (action) => {
-    const failed = ((await action()).nodes || []).filter((row) => row.error);
-    if (failed.length) throw new Error(failed.map((row) => t("node") + " " + row.node_id + ": " + row.error).join("\n"));
-  };
-  const lead = async (node) => (await sure("lead", node)) && change(() => told(() => call("PUT", "/cluster/leader", { node_id: node })), again);
+  const lead = async (node) => (await sure("lead", node)) && change(() => everywhere("PUT", "/cluster/leader", { node_id: node }), again);
   const drain = async (node) => (await sure("drain", node)) && change(() => call("PUT", "/nodes/" + node + "/drain"), again);
-  const remove = async (node) => (await sure("remove", node)) && change(() => told(() => call("DELETE", "/cluster/nodes/" + node)), again);
+  const remove = async (node) => (await sure("remove", node)) && change(() => everywhere("DELETE", "/cluster/nodes/" + node), again);
   const add = async () => {
     const entered = await ask(t("add a node"), [["node", ""], ["grpc_addr", ""], ["raft_addr", ""]]);
     if (!entered) return;
     const { node, ...addresses } = entered;
-    await change(() => told(() => call("PUT", "/cluster/nodes/" + encodeURIComponent(node), addresses)), again);
+    await change(() => everywhere("PUT", "/cluster/nodes/" + encodeURIComponent(node), addresses), again);
   };
   const known = rows.filter((row) => !row.error);
   const first = Math.max(0, ...known.map((row) => row.applied));
@@ -287,6 +276,7 @@ async function listeners() {
   return el(
     "section",
     {},
+    openDoors(rows),
     table(
       ["node", "listener", "kind", "address", "connections", "accepted", "refused", "state"],
       rows.flatMap((row) => (row.error ? [[row.node_id, state(false, row.error)]] : row.listeners.map((each) => [row.node_id, each.name, each.kind, each.address, each.connections, each.accepted, each.refused, state(!each.trouble, each.trouble || t("ok"))]))),
@@ -295,4 +285,4 @@ async function listeners() {
 }
 listeners.seconds = 5;
 
-export const pages = { overview, clients, client, subscriptions, topics, retained, cluster, plugins, listeners };
+export const pages = { overview, clients, client, subscriptions, topics, retained, users, rules, bans, cluster, plugins, listeners };

@@ -1,6 +1,8 @@
 package org.rmqtt.launcher;
 
 import java.io.IOException;
+import java.io.PrintStream;
+import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,5 +45,21 @@ final class BundleClasses extends ClassLoader {
             throw new ClassNotFoundException(name);
         }
         return defineClass(name, bytes, 0, bytes.length);
+    }
+
+    /** Runs a class that has {@code static int run(String[], PrintStream, PrintStream)}; gives its exit code. */
+    int run(String tool, List<String> arguments, PrintStream out, PrintStream err) throws IOException {
+        try {
+            return (int) loadClass(tool)
+                    .getMethod("run", String[].class, PrintStream.class, PrintStream.class)
+                    .invoke(null, arguments.toArray(String[]::new), out, err);
+        } catch (InvocationTargetException e) {
+            if (e.getCause() instanceof IOException cause) {
+                throw cause;
+            }
+            throw new IllegalStateException(arguments.get(0) + " has failed", e.getCause());
+        } catch (ReflectiveOperationException e) {
+            throw new IOException("this jar has no " + tool + "; it was not built as a whole", e);
+        }
     }
 }

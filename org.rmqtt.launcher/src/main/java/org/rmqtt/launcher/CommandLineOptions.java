@@ -79,6 +79,11 @@ record CommandLineOptions(
                 yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
             }
             case "shell" -> new ShellRequest(String.join(" ", result.matchedPositionalValue(0, new String[0])));
+            case "passwd" ->
+                new PasswdRequest(
+                        result.matchedPositionalValue(0, null),
+                        result.matchedPositionalValue(1, null),
+                        result.hasMatchedOption("--delete"));
             case "recover" -> new ClusterRequest(name, "");
             case "store" ->
                 throw new ParameterException(
@@ -151,6 +156,7 @@ record CommandLineOptions(
                 .description("Prints the version.")
                 .build());
         spec.addSubcommand("cluster", cluster());
+        spec.addSubcommand("passwd", PasswdRequest.spec());
         spec.addSubcommand("shell", shell());
         spec.addSubcommand("store", StoreCommands.spec());
         return spec;

@@ -2,7 +2,6 @@ package org.rmqtt.launcher;
 
 import java.io.IOException;
 import java.io.PrintStream;
-import java.lang.reflect.InvocationTargetException;
 import java.nio.file.Path;
 import java.util.List;
 
@@ -20,18 +19,6 @@ record StoreRequest(List<String> arguments) implements Request {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
-        try {
-            return (int) new BundleClasses(BUNDLES)
-                    .loadClass(TOOL)
-                    .getMethod("run", String[].class, PrintStream.class, PrintStream.class)
-                    .invoke(null, arguments.toArray(String[]::new), out, err);
-        } catch (InvocationTargetException e) {
-            if (e.getCause() instanceof IOException cause) {
-                throw cause;
-            }
-            throw new IllegalStateException("store " + arguments.get(0) + " has failed", e.getCause());
-        } catch (ReflectiveOperationException e) {
-            throw new IOException("this jar has no " + TOOL + "; it was not built as a whole", e);
-        }
+        return new BundleClasses(BUNDLES).run(TOOL, arguments, out, err);
     }
 }

@@ -53,7 +53,7 @@ import org.rmqtt.api.mqtt.Topics;
             "osgi.command.function=trace"
         })
 public final class Commands {
-    private static final int MAX_ROWS = 1000;
+    static final int MAX_ROWS = 1000;
     private static final long PATIENCE_SECONDS = 30;
     private static final String LOG_PID = "org.rmqtt.log";
 
@@ -72,7 +72,7 @@ public final class Commands {
         this.configurations = configurations;
     }
 
-    private static <T> T await(CompletionStage<T> stage) throws InterruptedException, TimeoutException {
+    static <T> T await(CompletionStage<T> stage) throws InterruptedException, TimeoutException {
         try {
             return stage.toCompletableFuture().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException e) {

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** The brokers that are compared, each with a configuration that drops nothing. */
 final class Brokers {
@@ -36,8 +38,10 @@ final class Brokers {
         for (String name : names) {
             int port = next++;
             switch (name) {
-                case "rmqtt" -> brokers.add(rmqtt(port, true));
-                case "rmqtt-ram" -> brokers.add(rmqtt(port, false));
+                case "rmqtt" -> brokers.add(rmqtt(name, port, Map.of()));
+                case "rmqtt-ram" ->
+                    brokers.add(rmqtt(name, port, Map.of("rmqtt-session-storage", "storage.type = \"ram\"\n")));
+                case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "mosquitto", "mosquitto-disk" ->
                     addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(name, port));
                 case "hivemq", "hivemq-disk" -> addIf(brokers, peers().resolve("lib"), peer(name, "HiveMqPeer", port));
@@ -57,13 +61,12 @@ final class Brokers {
         }
     }
 
-    private Broker rmqtt(int port, boolean keepsSessions) throws IOException {
-        String name = keepsSessions ? "rmqtt" : "rmqtt-ram";
+    private Broker rmqtt(String name, int port, Map<String, String> plugins) throws IOException {
         Path own = Files.createDirectories(folder.resolve(name));
-        if (!keepsSessions) {
+        for (Map.Entry<String, String> plugin : plugins.entrySet()) {
             Files.writeString(
-                    Files.createDirectories(own.resolve("plugins")).resolve("rmqtt-session-storage.toml"),
-                    "storage.type = \"ram\"\n");
+                    Files.createDirectories(own.resolve("plugins")).resolve(plugin.getKey() + ".toml"),
+                    plugin.getValue());
         }
         Path file = own.resolve("rmqtt.toml");
         Files.writeString(
@@ -126,5 +129,12 @@ final class Brokers {
         command.addAll(List.of("-cp", classes, main, Integer.toString(port)));
         command.add(folder.resolve(name).toString());
         return new Broker(name, command, Map.of(), port, folder, true);
+    }
+
+    /** A hundred rules about every client, of which the last one allows the load. */
+    private static String rules() {
+        return IntStream.range(1, 100)
+                .mapToObj(i -> "[\"deny\", \"all\", \"pubsub\", [\"bench/%c/closed/" + i + "/#\"]],\n")
+                .collect(Collectors.joining("", "rules = [\n", "[\"allow\", \"all\"]]\n"));
     }
 }

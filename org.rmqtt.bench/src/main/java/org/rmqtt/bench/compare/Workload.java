@@ -38,6 +38,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int CONNECT_SECONDS = 10;
     private static final List<String> ALL = List.of("rmqtt", "mosquitto", "hivemq", "mica", "relay");
     private static final List<String> REAL = ALL.subList(0, 4);
+    private static final List<String> RULED = List.of("rmqtt", "rmqtt-acl");
     private static final List<String> KEEPING = List.of("rmqtt", "rmqtt-ram", "hivemq-disk");
 
     /** Does it once. */
@@ -55,6 +56,8 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         steady("pairs-0", ALL, Shape.PAIRS, 100, 0, 16),
                         steady("pairs-1", REAL, Shape.PAIRS, 100, 1, 16),
                         steady("pairs-2", REAL, Shape.PAIRS, 100, 2, 16),
+                        steady("acl-0", RULED, Shape.PAIRS, 100, 0, 16),
+                        steady("acl-1", RULED, Shape.PAIRS, 100, 1, 16),
                         steady("fan-in", REAL, Shape.FAN_IN, 1000, 0, 4),
                         new Workload("durable-there", false, KEEPING.subList(0, 2), DurableWorkloads::there),
                         new Workload("durable-away", false, KEEPING, DurableWorkloads::away),

@@ -104,6 +104,9 @@ public final class Catalog {
             Key.of("reuseport", BOOL),
             Key.of("tcp_keepalive", BOOL),
             Key.of("max_connections", POSITIVE),
+            Key.of("max_connections_per_address", COUNT),
+            Key.of("max_publishes_per_second", COUNT),
+            Key.of("max_bytes_per_second", new ValueType.Size("64", "4GB", true)),
             Key.of("max_handshaking_limit", POSITIVE),
             Key.of("handshake_timeout", new ValueType.Duration("1ms", "1d")),
             Key.of("proxy_protocol", BOOL),
@@ -265,6 +268,6 @@ public final class Catalog {
 
     /** The keys of a plug-in whose file is known here, or null. */
     public static Section plugin(String name) {
-        return PLUGINS.get(name);
+        return PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.get(name));
     }
 }

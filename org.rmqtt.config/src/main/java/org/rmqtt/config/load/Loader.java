@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
@@ -23,6 +25,7 @@ public final class Loader {
     private static final Set<String> RAFT_OPTIONS =
             Set.of("node_grpc_addrs", "raft_peer_addrs", "leader_id", "bootstrap_majority");
     private static final String RAFT_PLUGIN = "rmqtt-cluster-raft";
+    private static final String ACL = "rmqtt-acl";
     private static final String EVERYWHERE = "0.0.0.0:1883";
     private static final String HTTP_PID = "org.apache.felix.http";
 
@@ -60,6 +63,11 @@ public final class Loader {
         put(HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
         // so that its component never begins without those of a file, in another folder
         put(KeyCatalog.pid("rmqtt-session-storage"), "storage.type", "disk", Source.DEFAULT);
+        // nor one of these, with a door open
+        put(KeyCatalog.pid(ACL), AclRules.KEY.name(), AclRules.defaults(), Source.DEFAULT);
+        for (String plugin : List.of("rmqtt-auth-file", "rmqtt-auth-http", "rmqtt-auth-jwt", "rmqtt-ban")) {
+            values.put(KeyCatalog.pid(plugin), new LinkedHashMap<>());
+        }
     }
 
     private void put(String pid, String property, Object value, Source source) {
@@ -74,7 +82,9 @@ public final class Loader {
         sources.plugins().forEach((plugin, files) -> {
             for (TomlFile file : files) {
                 findings.nextSource();
-                file.values().forEach((path, raw) -> plugin(plugin, path, raw, Source.FILE, findings.at(file, path)));
+                file.values()
+                        .forEach(
+                                (path, raw) -> plugin(plugin, path, raw, Source.FILE, part -> findings.at(file, part)));
             }
         });
     }
@@ -158,7 +168,27 @@ public final class Loader {
 
     // ---- files of plug-ins
 
-    private void plugin(String plugin, String path, Object raw, Source source, Where where) {
+    private void rules(String path, Object raw, Source source, Function<String, Where> places) {
+        try {
+            // a table in the list has made keys of its own
+            String[] rules = AclRules.texts(path.equals(AclRules.KEY.name()) ? raw : null);
+            AclRules.flaws(rules)
+                    .forEach(flaw -> findings.add(
+                            flaw.isFatal() ? Severity.ERROR : Severity.FLAW,
+                            places.apply(path + "." + flaw.index()),
+                            flaw.text()));
+            put(KeyCatalog.pid(ACL), path, rules, source);
+        } catch (IllegalArgumentException e) {
+            findings.add(Severity.ERROR, places.apply(path), e.getMessage());
+        }
+    }
+
+    private void plugin(String plugin, String path, Object raw, Source source, Function<String, Where> places) {
+        if (plugin.equals(ACL) && (path + ".").startsWith(AclRules.KEY.name() + ".")) {
+            rules(path, raw, source, places);
+            return;
+        }
+        Where where = places.apply(path);
         Section known = Catalog.plugin(plugin);
         if (known == null) {
             put(KeyCatalog.pid(plugin), path, plain(raw), source);
@@ -196,7 +226,7 @@ public final class Loader {
             } else if (setting.plugin().isEmpty()) {
                 findings.add(Severity.WARNING, where, "it is ignored, since no plug-in of that name has a file");
             } else {
-                plugin(setting.plugin(), setting.path(), setting.value(), Source.ENVIRONMENT, where);
+                plugin(setting.plugin(), setting.path(), setting.value(), Source.ENVIRONMENT, part -> where);
             }
         }
     }

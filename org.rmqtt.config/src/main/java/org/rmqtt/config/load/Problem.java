@@ -11,6 +11,8 @@ public record Problem(Severity severity, String text) {
     public enum Severity {
         /** The configuration is not taken. */
         ERROR,
+        /** It is taken without a part that is wrong. */
+        FLAW,
         /** It is taken, but somebody may have meant something else. */
         WARNING,
         /** Worth a line. */

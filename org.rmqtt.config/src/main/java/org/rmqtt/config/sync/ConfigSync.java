@@ -159,7 +159,7 @@ public final class ConfigSync implements ConfigurationListener {
                 continue;
             }
             switch (problem.severity()) {
-                case ERROR -> LOG.error("{}", problem.text());
+                case ERROR, FLAW -> LOG.error("{}", problem.text());
                 case WARNING -> LOG.warn("{}", problem.text());
                 case INFO -> LOG.info("{}", problem.text());
             }

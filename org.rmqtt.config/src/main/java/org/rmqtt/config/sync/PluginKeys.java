@@ -3,6 +3,7 @@ package org.rmqtt.config.sync;
 import java.util.List;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.Nearest;
@@ -29,6 +30,9 @@ public final class PluginKeys implements KeyCatalog {
         }
         if (!key.acts()) {
             throw new IllegalArgumentException(name + " has no effect: " + key.meaning());
+        }
+        if (key == AclRules.KEY) {
+            return AclRules.checked(value);
         }
         try {
             return key.type().convert(value);

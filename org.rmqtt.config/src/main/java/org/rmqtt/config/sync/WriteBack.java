@@ -9,11 +9,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.config.toml.FileText;
 import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.config.toml.TomlLiteral;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -53,7 +55,9 @@ final class WriteBack {
                 LOG.warn("{} was changed until the next start only: environment or command line decide it", path);
             } else {
                 plugin = place.get().plugin();
-                wanted.put(path, change.getValue());
+                wanted.put(
+                        path,
+                        place.get().key() == AclRules.KEY ? AclRules.forFile(change.getValue()) : change.getValue());
             }
         }
         if (!wanted.isEmpty()) {
@@ -94,12 +98,18 @@ final class WriteBack {
     }
 
     private static Object text(Object value) {
-        return value instanceof Object[] array ? Arrays.toString(array) : value;
+        return KeyCatalog.masked(
+                value instanceof Object[] array
+                        ? Arrays.toString(array)
+                        : value instanceof List ? TomlLiteral.of(value) : value.toString());
     }
 
     /** Whether the file can be read again with the value: a wrong one would keep the broker from its next start. */
     private static boolean isTaken(Paths.Place place, Object value) {
         try {
+            if (place.key() == AclRules.KEY) {
+                AclRules.checked(value);
+            }
             return place.key() == null || place.key().type().convert(value) != null;
         } catch (IllegalArgumentException e) {
             return false;

@@ -1,15 +1,24 @@
 package org.rmqtt.config.toml;
 
+import com.electronwill.nightconfig.core.UnmodifiableConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** Writes values as TOML. */
 public final class TomlLiteral {
     private TomlLiteral() {}
 
-    /** A string, number, boolean, or an array or collection of them. */
+    /** A string, number, boolean, or an array, collection or table of them. */
     public static String of(Object value) {
+        if (value instanceof UnmodifiableConfig table) {
+            return table.entrySet().stream()
+                    .map(entry -> (entry.getKey().matches("[\\w-]+") ? entry.getKey() : quoted(entry.getKey())) + " = "
+                            + of(entry.getValue()))
+                    .sorted()
+                    .collect(Collectors.joining(", ", "{ ", " }"));
+        }
         if (value instanceof Object[] array) {
             return list(List.of(array));
         }
@@ -22,7 +31,8 @@ public final class TomlLiteral {
     private static String list(Collection<?> values) {
         List<String> parts = new ArrayList<>();
         values.forEach(value -> parts.add(of(value)));
-        return "[" + String.join(", ", parts) + "]";
+        boolean isOfLists = !values.isEmpty() && values.stream().allMatch(List.class::isInstance);
+        return isOfLists ? "[\n    " + String.join(",\n    ", parts) + ",\n]" : "[" + String.join(", ", parts) + "]";
     }
 
     private static String quoted(String text) {

@@ -2,7 +2,9 @@ package org.rmqtt.config.toml;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.rmqtt.config.toml.TomlText.Entry;
 
 /**
@@ -18,6 +20,7 @@ final class TomlScan {
     private final char[] plain;
     private final List<Entry> entries = new ArrayList<>();
     private final List<String> arrayTables = new ArrayList<>();
+    private final Map<String, Integer> innerLists = new HashMap<>();
     private int pos;
     private int line = 1;
     private int lineStart;
@@ -245,10 +248,18 @@ final class TomlScan {
                 number++;
             } else {
                 int before = pos;
+                if (c == '[') {
+                    innerLists.put(path + number, line);
+                }
                 value(path + number);
                 pos = Math.max(pos, before + 1);
             }
         }
         unclosed = unclosed == 0 ? begin : unclosed;
+    }
+
+    /** The lines of lists that are in a list, by their paths. */
+    Map<String, Integer> innerLists() {
+        return innerLists;
     }
 }

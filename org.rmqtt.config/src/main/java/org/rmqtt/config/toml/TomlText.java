@@ -1,6 +1,7 @@
 package org.rmqtt.config.toml;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -26,12 +27,14 @@ public final class TomlText {
     private final String plain;
     private final List<Entry> entries;
     private final int unclosed;
+    private final Map<String, Integer> innerLists;
 
     private TomlText(String text, TomlScan scan) {
         this.text = text;
         plain = scan.plain();
         entries = scan.entries();
         unclosed = scan.unclosed();
+        innerLists = scan.innerLists();
     }
 
     /** Finds all values of a text. It must be valid TOML; what is found in an invalid one is a guess. */
@@ -61,6 +64,9 @@ public final class TomlText {
 
     /** The line of a path or of the first key below it; 0 if there is none. */
     public int lineOf(String path) {
+        if (innerLists.containsKey(path)) {
+            return innerLists.get(path);
+        }
         return entries.stream()
                 .filter(entry -> entry.path().equals(path) || entry.path().startsWith(path + "."))
                 .mapToInt(Entry::line)
@@ -78,7 +84,7 @@ public final class TomlText {
         Optional<Entry> known = find(path);
         if (known.isPresent()) {
             return text.substring(0, known.get().valueStart())
-                    + literal
+                    + literal.replace("\n", lineEnd())
                     + text.substring(known.get().valueEnd());
         }
         return relative(path)

@@ -4,11 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 
 /**
@@ -86,7 +82,7 @@ final class ClusterEndpoints {
         }
         JsonObject change = new JsonObject();
         change.addProperty("leader_id", leader);
-        return onEach(fleet.nodes(), node -> lists(node).thenCompose(config -> {
+        return new EachNode(fleet).change(fleet.nodes(), node -> lists(node).thenCompose(config -> {
             list(config, RAFT);
             return set(node, change);
         }));
@@ -106,7 +102,7 @@ final class ClusterEndpoints {
         long id = request.node();
         String grpc = address(body, "grpc_addr");
         String raft = address(body, "raft_addr");
-        return onEach(fleet.nodes(), node -> lists(node).thenCompose(config -> {
+        return new EachNode(fleet).change(fleet.nodes(), node -> lists(node).thenCompose(config -> {
             JsonObject change = new JsonObject();
             change.add(GRPC, with(config, GRPC, id, grpc));
             change.add(RAFT, with(config, RAFT, id, raft));
@@ -136,12 +132,13 @@ final class ClusterEndpoints {
                     }
                     List<Long> others =
                             fleet.nodes().stream().filter(node -> node != id).toList();
-                    return onEach(others, node -> lists(node).thenCompose(config -> {
-                        JsonObject change = new JsonObject();
-                        change.add(GRPC, with(config, GRPC, id, null));
-                        change.add(RAFT, with(config, RAFT, id, null));
-                        return set(node, change);
-                    }));
+                    return new EachNode(fleet)
+                            .change(others, node -> lists(node).thenCompose(config -> {
+                                JsonObject change = new JsonObject();
+                                change.add(GRPC, with(config, GRPC, id, null));
+                                change.add(RAFT, with(config, RAFT, id, null));
+                                return set(node, change);
+                            }));
                 });
     }
 
@@ -186,57 +183,5 @@ final class ClusterEndpoints {
             after.add(id + "@" + address);
         }
         return after;
-    }
-
-    /**
-     * Does the same on some nodes; says of each how it went. It is an error if it went wrong on all. This node comes last: a
-     * change may cut it off from one that has not answered yet.
-     */
-    private CompletionStage<Reply> onEach(List<Long> nodes, Change change) {
-        Map<Long, CompletableFuture<JsonObject>> rows = new TreeMap<>();
-        List<Throwable> failures = new CopyOnWriteArrayList<>();
-        nodes.stream()
-                .filter(node -> node != fleet.self())
-                .forEach(node -> rows.put(node, row(node, change.on(node), failures)));
-        if (nodes.contains(fleet.self())) {
-            CompletableFuture<Void> others =
-                    CompletableFuture.allOf(rows.values().toArray(CompletableFuture[]::new));
-            rows.put(fleet.self(), row(fleet.self(), others.thenCompose(done -> change.on(fleet.self())), failures));
-        }
-        return CompletableFuture.allOf(rows.values().toArray(CompletableFuture[]::new))
-                .thenApply(done -> {
-                    if (failures.size() == nodes.size()) {
-                        Throwable first = failures.get(0);
-                        int status = first.getCause() instanceof ApiException known ? known.status() : 500;
-                        throw new ApiException(status, "nothing has changed: " + Fleet.reason(first));
-                    }
-                    JsonObject json = new JsonObject();
-                    json.add(
-                            "nodes",
-                            Json.array(rows.values().stream()
-                                    .map(CompletableFuture::join)
-                                    .toList()));
-                    return Reply.json(json);
-                });
-    }
-
-    private static CompletableFuture<JsonObject> row(
-            long node, CompletionStage<JsonElement> change, List<Throwable> failures) {
-        return change.toCompletableFuture().handle((answer, failure) -> {
-            JsonObject row = new JsonObject();
-            row.addProperty("node_id", node);
-            if (failure == null) {
-                row.addProperty("result", "ok");
-            } else {
-                row.addProperty("error", Fleet.reason(failure));
-                failures.add(failure);
-            }
-            return row;
-        });
-    }
-
-    /** What is done on one node. */
-    private interface Change {
-        CompletionStage<JsonElement> on(long node);
     }
 }

@@ -5,8 +5,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.URL;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The files of the dashboard, the page to try the API, and its description. They hold no secrets: what is shown comes from
@@ -15,17 +18,9 @@ import java.util.Map;
 final class DashboardServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
-    private static final Map<String, String> FILES = Map.of(
-            "index.html", "text/html",
-            "api.html", "text/html",
-            "style.css", "text/css",
-            "app.js", "text/javascript",
-            "pages.js", "text/javascript",
-            "charts.js", "text/javascript",
-            "words.js", "text/javascript",
-            "api.js", "text/javascript",
-            "dom.js", "text/javascript",
-            "try.js", "text/javascript");
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+    private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|js)");
 
     private final transient List<Endpoint> endpoints;
 
@@ -51,13 +46,14 @@ final class DashboardServlet extends HttpServlet {
             return;
         }
         String name = file.isEmpty() ? "index.html" : file;
-        String type = FILES.get(name);
-        if (type == null) {
+        Matcher parts = NAME.matcher(name);
+        URL found = parts.matches() ? DashboardServlet.class.getResource("/dashboard/" + name) : null;
+        if (found == null) {
             response.sendError(HttpServletResponse.SC_NOT_FOUND);
             return;
         }
-        response.setContentType(type);
-        try (InputStream in = DashboardServlet.class.getResourceAsStream("/dashboard/" + name)) {
+        response.setContentType(TYPES.get(parts.group(1)));
+        try (InputStream in = found.openStream()) {
             in.transferTo(response.getOutputStream());
         }
     }

@@ -16,7 +16,7 @@ final class Endpoints {
     private final Fleet fleet;
     private final List<Endpoint> all = new ArrayList<>();
 
-    Endpoints(Fleet fleet, ClientEndpoints clients, MqttEndpoints mqtt) {
+    Endpoints(Fleet fleet, ClientEndpoints clients, MqttEndpoints mqtt, AccessEndpoints access) {
         this.fleet = fleet;
         get("", "get_apis", "All endpoints", request -> done(list()));
         node("brokers", "broker", "The brokers of all nodes", "The broker of a node");
@@ -44,6 +44,7 @@ final class Endpoints {
         }
         clients.addTo(all);
         mqtt.addTo(all);
+        access.addTo(all);
         plugins();
         new ClusterEndpoints(fleet).addTo(all);
         new FigureEndpoints(fleet).addTo(all);

@@ -12,6 +12,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.api.security.support.SecurityServices;
 
 /** How this node is: the log of commands, the listeners, memory and disk. */
 final class Health {
@@ -35,7 +36,7 @@ final class Health {
 
     /** What is looked at, by name, in order. */
     static List<String> subjects() {
-        return List.of("cluster", "listeners", "memory", "disk", "storage");
+        return List.of("cluster", "listeners", "memory", "disk", "storage", "access");
     }
 
     CompletionStage<JsonObject> check() {
@@ -66,6 +67,12 @@ final class Health {
             case "listeners" -> listeners();
             case "memory" -> memory();
             case "disk" -> disk();
+            case "access" ->
+                plugins.stream()
+                        .filter(plugin -> plugin instanceof SecurityServices
+                                && !plugin.trouble().isEmpty())
+                        .map(plugin -> "access: " + plugin.trouble())
+                        .toList();
             default -> storage();
         };
     }

@@ -34,6 +34,9 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.access.Bans;
+import org.rmqtt.api.access.Users;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -125,6 +128,12 @@ public final class HttpApi implements ConfigurationListener {
     private ScheduledFuture<?> sampler;
     private boolean closed;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile Users users;
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile Bans bans;
+
     /** Opens the API, if it may be open as things are. */
     @Activate
     public HttpApi(
@@ -133,6 +142,7 @@ public final class HttpApi implements ConfigurationListener {
             @Reference PluginRegistry registry,
             @Reference ConfigurationAdmin configurations,
             @Reference KeyCatalog keys,
+            @Reference AccessControl control,
             Map<String, Object> properties) {
         this.context = context;
         this.runtime = runtime;
@@ -146,13 +156,15 @@ public final class HttpApi implements ConfigurationListener {
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(runtime, () -> listeners, readiness, data);
         Internals internals = new Internals(figures, executor);
+        AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(
-                runtime, facts, figures, history, plugins, health, () -> listeners, this::drain, internals);
+                runtime, facts, figures, history, plugins, access, health, () -> listeners, this::drain, internals);
         fleet = new Fleet(runtime.nodeId(), actions::run, internals);
         endpoints = new Endpoints(
                 fleet,
                 new ClientEndpoints(fleet, runtime),
-                new MqttEndpoints(fleet, runtime, () -> settings.expirySeconds()));
+                new MqttEndpoints(fleet, runtime, () -> settings.expirySeconds()),
+                new AccessEndpoints(fleet, runtime, access, () -> bans));
         apply();
     }
 

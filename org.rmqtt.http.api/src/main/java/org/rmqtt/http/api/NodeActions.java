@@ -28,6 +28,7 @@ final class NodeActions {
     private final Figures figures;
     private final History history;
     private final PluginActions plugins;
+    private final AccessActions access;
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
     private final Runnable drain;
@@ -44,6 +45,7 @@ final class NodeActions {
             Figures figures,
             History history,
             PluginActions plugins,
+            AccessActions access,
             Health health,
             Supplier<List<ListenerInfo>> listeners,
             Runnable drain,
@@ -53,6 +55,7 @@ final class NodeActions {
         this.figures = figures;
         this.history = history;
         this.plugins = plugins;
+        this.access = access;
         this.health = health;
         this.listeners = listeners;
         this.drain = drain;
@@ -79,6 +82,8 @@ final class NodeActions {
                 case "client" -> client(with);
                 case "subscribe" -> subscribe(with);
                 case "unsubscribe" -> unsubscribe(with);
+                case "user.set" -> access.setUser(with);
+                case "acl.check" -> access.explain(with);
                 case "nodes.give.up" -> giveUp(with);
                 case "drain" -> {
                     drain.run();
@@ -159,6 +164,7 @@ final class NodeActions {
             row.addProperty("accepted", listener.accepted());
             row.addProperty("refused", listener.refused());
             row.addProperty("trouble", listener.trouble());
+            row.addProperty("warning", access.warning(listener));
             rows.add(row);
         }
         JsonObject json = new JsonObject();

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.Dictionary;
 import java.util.Hashtable;
@@ -15,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -26,6 +28,7 @@ import org.rmqtt.api.plugin.PluginFigures;
 /** Looks at plug-ins of this node, starts, stops and reconfigures them. What takes time is done by a thread of its own. */
 final class PluginActions {
     private static final JsonPrimitive HIDDEN = new JsonPrimitive("***");
+    private static final String RULES = "rules";
     private static final double MAX_WHOLE = 1e15;
 
     private final PluginRegistry registry;
@@ -141,7 +144,16 @@ final class PluginActions {
         Collections.list(properties.keys()).forEach(key -> sorted.put(key, properties.get(key)));
         sorted.forEach((key, value) -> {
             if (!key.startsWith("service.") && !key.startsWith("felix.")) {
-                json.add(key, KeyCatalog.isSecret(key) ? HIDDEN : Json.GSON.toJsonTree(value));
+                json.add(
+                        key,
+                        KeyCatalog.isSecret(key)
+                                ? HIDDEN
+                                : Json.GSON.toJsonTree(
+                                        value instanceof String[] entries && key.equals(RULES)
+                                                ? Arrays.stream(entries)
+                                                        .map(KeyCatalog::masked)
+                                                        .toList()
+                                                : value));
             }
         });
         return json;
@@ -159,8 +171,27 @@ final class PluginActions {
         Configuration configuration = configurations.getConfiguration(KeyCatalog.pid(plugin), "?");
         Dictionary<String, Object> before = configuration.getProperties();
         Dictionary<String, Object> properties = before == null ? new Hashtable<>() : before;
+        if (changes.get(RULES) instanceof String[] rules) {
+            unmask(rules, properties.get(RULES) instanceof String[] old ? old : new String[0]);
+        }
         changes.forEach(properties::put);
         configuration.update(properties);
+    }
+
+    /** A rule that comes back as it was shown keeps its password. */
+    private static void unmask(String[] rules, String[] before) {
+        Map<String, List<String>> shown = Arrays.stream(before).collect(Collectors.groupingBy(KeyCatalog::masked));
+        Map<String, Long> wanted =
+                Arrays.stream(rules).collect(Collectors.groupingBy(rule -> rule, Collectors.counting()));
+        // of rules that look alike nobody can say which one has been taken away
+        shown.entrySet().removeIf(alike -> alike.getValue().size() != wanted.getOrDefault(alike.getKey(), 0L));
+        for (int i = 0; i < rules.length; i++) {
+            if (shown.containsKey(rules[i])) {
+                rules[i] = shown.get(rules[i]).remove(0);
+            } else if (rules[i].contains(HIDDEN.toString())) {
+                throw ApiException.bad("rule " + (i + 1) + " has changed, so its password has to be written again");
+            }
+        }
     }
 
     private Object property(String plugin, String key, JsonElement value) {

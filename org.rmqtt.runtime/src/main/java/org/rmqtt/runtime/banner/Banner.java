@@ -25,6 +25,7 @@ import org.osgi.framework.ServiceReference;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.util.tracker.ServiceTracker;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
@@ -46,15 +47,21 @@ public final class Banner {
 
     private final BundleContext context;
     private final BrokerRuntime runtime;
+    private final AccessControl access;
     private final PluginRegistry plugins;
     private final ConfigurationAdmin configurations;
     private boolean secure;
 
     /** A banner of what these services tell. */
     public Banner(
-            BundleContext context, BrokerRuntime runtime, PluginRegistry plugins, ConfigurationAdmin configurations) {
+            BundleContext context,
+            BrokerRuntime runtime,
+            AccessControl access,
+            PluginRegistry plugins,
+            ConfigurationAdmin configurations) {
         this.context = context;
         this.runtime = runtime;
+        this.access = access;
         this.plugins = plugins;
         this.configurations = configurations;
     }
@@ -182,6 +189,7 @@ public final class Banner {
         Arrays.sort(listeners, Comparator.comparing(ListenerInfo::name));
         Set<String> anonymous = anonymous();
         for (ListenerInfo info : listeners) {
+            access.warning(info).ifPresent(warning -> LOG.warn("{}", warning));
             String who = anonymous.contains(info.name()) ? ", anonymous clients too" : ", no anonymous clients";
             lines.add(
                     String.format("  %-18s %s", info.name(), address(info) + (info.boundAddress() == null ? "" : who)));

@@ -4,6 +4,7 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -33,6 +34,9 @@ import org.slf4j.LoggerFactory;
 public final class Trace implements BrokerListener {
     private static final Logger LOG = LoggerFactory.getLogger(Trace.class);
     private static final int QUEUE = 100_000;
+
+    /** A user name may be a JSON Web Token. */
+    private static final Pattern TOKEN = Pattern.compile("(?<![\\w-])e[wy][\\w-]{10,}+\\.[\\w-]++\\.[\\w-]*+");
 
     private final BundleContext context;
     private final BrokerRuntime runtime;
@@ -106,7 +110,10 @@ public final class Trace implements BrokerListener {
             Map<String, Object> fields = EventFields.of(runtime.nodeId(), event);
             LOG.atInfo()
                     .addKeyValue("clientid", event.clientId())
-                    .log("{} {}", event.getClass().getSimpleName(), fields);
+                    .log(
+                            "{} {}",
+                            event.getClass().getSimpleName(),
+                            TOKEN.matcher(fields.toString()).replaceAll("(a token)"));
         }
     }
 }

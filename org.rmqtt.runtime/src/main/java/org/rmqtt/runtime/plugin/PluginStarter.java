@@ -25,6 +25,7 @@ import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BootGate;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -66,7 +67,7 @@ public final class PluginStarter {
                 name = "Never started",
                 description =
                         "RMQTT names that are taken off the list above, and off what is started without being in it:"
-                                + " rmqtt-session-storage, rmqtt-http-api.")
+                                + " rmqtt-session-storage, rmqtt-acl, rmqtt-ban, rmqtt-http-api.")
         String[] disabled__default__startups() default {};
 
         /** How long listeners wait. */
@@ -79,10 +80,10 @@ public final class PluginStarter {
     }
 
     /** RMQTT starts these whatever the list says. */
-    private static final List<String> UNLISTED = List.of("rmqtt-acl", "rmqtt-counter", "rmqtt-http-api");
+    private static final List<String> UNLISTED = List.of("rmqtt-counter", "rmqtt-http-api");
 
-    /** Started before clients can connect whatever the list says: what they left behind has to be there. */
-    private static final String STORAGE = "rmqtt-session-storage";
+    /** Started before clients can connect whatever the list says: what they left behind has to be there, and the rules. */
+    private static final List<String> FIRST = List.of("rmqtt-session-storage", "rmqtt-acl", "rmqtt-ban");
 
     /** What the first clients need is loaded when they connect, and that comes before what else there is to do. */
     private static final long FIRST_CLIENTS_MILLIS = 250;
@@ -116,16 +117,17 @@ public final class PluginStarter {
             @Reference ServiceComponentRuntime components,
             @Reference BootGate gate,
             @Reference BrokerRuntime runtime,
+            @Reference AccessControl access,
             @Reference ConfigurationAdmin configurations) {
         this.context = context;
-        plugins = new Plugins(context, components, configurations);
+        plugins = new Plugins(context, components, configurations, access::dismiss);
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
         context.addBundleListener(arrivals);
         modified(config);
-        afterwards(() -> new UnusedRules(plugins, configurations).report(wanted));
+
         CompletableFuture<Void> settled = unlisted;
         BootWait wait = new BootWait(context, plugins, wanted, ConfigValues.parseDuration(config.boot__timeout()));
-        Banner banner = new Banner(context, runtime, plugins, configurations);
+        Banner banner = new Banner(context, runtime, access, plugins, configurations);
         Thread thread = new Thread(
                 () -> {
                     gate.open(wait.await());
@@ -155,7 +157,7 @@ public final class PluginStarter {
     @Modified
     void modified(Config config) {
         Set<String> disabled = Set.copyOf(List.of(config.disabled__default__startups()));
-        Set<String> listed = new LinkedHashSet<>(List.of(STORAGE));
+        Set<String> listed = new LinkedHashSet<>(FIRST);
         listed.addAll(List.of(config.default__startups()));
         listed.removeAll(disabled);
         listed.removeIf(plugins.parts()::has);

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -48,12 +49,21 @@ final class Plugins implements PluginRegistry {
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
     private final CoreParts parts;
+
+    /** Gets the symbolic name of a bundle that has been stopped on purpose. */
+    private final Consumer<String> onStopped;
+
     private final Set<String> asked = new TreeSet<>();
 
     /** Those that were to start and could not, with what was said of them. */
     private final Map<String, String> unstarted = new ConcurrentHashMap<>();
 
-    Plugins(BundleContext context, ServiceComponentRuntime components, ConfigurationAdmin configurations) {
+    Plugins(
+            BundleContext context,
+            ServiceComponentRuntime components,
+            ConfigurationAdmin configurations,
+            Consumer<String> onStopped) {
+        this.onStopped = onStopped;
         this.context = context;
         this.components = components;
         this.configurations = configurations;
@@ -271,7 +281,9 @@ final class Plugins implements PluginRegistry {
         }
         unstarted.remove(name);
         try {
-            find(name).stop(Bundle.STOP_TRANSIENT);
+            Bundle bundle = find(name);
+            bundle.stop(Bundle.STOP_TRANSIENT);
+            onStopped.accept(bundle.getSymbolicName());
         } catch (BundleException e) {
             throw new PluginException("plug-in " + name + " does not stop: " + e.getMessage(), e);
         }

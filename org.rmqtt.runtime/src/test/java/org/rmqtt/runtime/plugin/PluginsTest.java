@@ -47,7 +47,7 @@ class PluginsTest {
                 new Class<?>[] {ServiceComponentRuntime.class},
                 (proxy, method, arguments) ->
                         Collection.class.isAssignableFrom(method.getReturnType()) ? List.of() : null);
-        plugins = new Plugins(context, noComponents, null);
+        plugins = new Plugins(context, noComponents, null, stopped -> {});
     }
 
     @AfterEach

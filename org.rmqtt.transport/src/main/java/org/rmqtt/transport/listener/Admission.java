@@ -22,6 +22,7 @@ final class Admission {
     private final AtomicInteger handshaking = new AtomicInteger();
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
+    private final AddressPlaces places = new AddressPlaces();
 
     /** Counts a new connection in if there is room for it. */
     Answer ask(ListenerSettings.Limits limits) {
@@ -68,5 +69,14 @@ final class Admission {
 
     long refused() {
         return refused.sum();
+    }
+
+    AddressPlaces places() {
+        return places;
+    }
+
+    /** One that was admitted finds no place among those of its address. */
+    void turnedAway() {
+        refused.increment();
     }
 }

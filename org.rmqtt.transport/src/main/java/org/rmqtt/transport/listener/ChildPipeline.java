@@ -6,6 +6,7 @@ import java.net.InetSocketAddress;
 import org.rmqtt.api.connection.ClientCertificate;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.security.Network;
 import org.rmqtt.transport.connection.NettyConnection;
 import org.rmqtt.transport.proxy.ProxyHeader;
 import org.rmqtt.transport.proxy.ProxyStage;
@@ -52,7 +53,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
         }
         child.start(this::onRefused);
         if (settings.proxyTimeout() == null) {
-            secure();
+            takePlace();
         } else {
             channel.pipeline().addLast(new ProxyStage(settings.proxyTimeout(), this::onRefused, this::onProxyHeader));
         }
@@ -61,7 +62,40 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     private void onProxyHeader(ProxyHeader header) {
         remote = header.remote() == null ? remote : header.remote();
         local = header.local() == null ? local : header.local();
-        secure();
+        takePlace();
+    }
+
+    /** Before TLS, which is what costs. Who finds no place within the time of a handshake is closed. */
+    private void takePlace() {
+        int limit = settings.limits().maxPerAddress();
+        if (limit == 0) {
+            secure();
+            return;
+        }
+        AddressPlaces places = listener.admission().places();
+        Network host = Network.ofHost(remote.getAddress());
+        Runnable goOn = () -> loop.execute(this::onPlace);
+        AddressPlaces.Answer answer = places.enter(host, limit, goOn);
+        if (answer == AddressPlaces.Answer.REFUSED) {
+            listener.admission().turnedAway();
+            onRefused("max_connections_per_address " + limit + " is reached");
+            channel.close();
+            return;
+        }
+        channel.closeFuture().addListener(closed -> places.leave(host, goOn));
+        if (answer == AddressPlaces.Answer.PLACED) {
+            secure();
+        } else {
+            channel.pipeline().addLast(new WaitingStage());
+        }
+    }
+
+    private void onPlace() {
+        if (channel.isActive()) {
+            channel.config().setAutoRead(true);
+            secure();
+            channel.pipeline().remove(WaitingStage.class);
+        }
     }
 
     private void secure() {
@@ -90,7 +124,16 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     }
 
     private void onRefused(String reason) {
-        listener.refusals().add(settings.name(), remote, reason, loop);
+        boolean waits = channel.pipeline().get(WaitingStage.class) != null;
+        if (waits) {
+            listener.admission().turnedAway();
+        }
+        listener.refusals()
+                .add(
+                        settings.name(),
+                        remote,
+                        waits ? "max_connections_per_address has left no place for it in time" : reason,
+                        loop);
     }
 
     private void open() {

@@ -266,4 +266,11 @@ final class Listener implements ListenerInfo {
     public long refused() {
         return admission.refused();
     }
+
+    @Override
+    public boolean admitsAnybody() {
+        ListenerSettings now = settings();
+        return now.policy().access().allowAnonymous()
+                && (now.tls() == null || !now.tls().requireClient());
+    }
 }

@@ -137,4 +137,9 @@ public final class ListenerComponent implements ListenerInfo {
     public long refused() {
         return listener == null ? 0 : listener.refused();
     }
+
+    @Override
+    public boolean admitsAnybody() {
+        return listener != null && listener.admitsAnybody();
+    }
 }

@@ -93,6 +93,27 @@ import org.rmqtt.api.config.Takes;
     @Takes(from = "1", change = NEW)
     int max__connections() default 1_024_000;
 
+    /** Connections at a time from one address. */
+    @AttributeDefinition(
+            name = "max_connections_per_address",
+            description = "Connections at a time from one address; more wait for a place. 0 for no limit.")
+    @Takes(from = "0", change = NEW)
+    int max__connections__per__address() default 0;
+
+    /** PUBLISH packets a second of one connection. */
+    @AttributeDefinition(
+            name = "max_publishes_per_second",
+            description = "Of one connection, which is not read while it is over. 0 for no limit.")
+    @Takes(from = "0", change = NEW)
+    int max__publishes__per__second() default 0;
+
+    /** Bytes a second of one connection. */
+    @AttributeDefinition(
+            name = "max_bytes_per_second",
+            description = "A size, of one connection, which is not read while it is over. 0 for no limit.")
+    @Takes(value = Takes.Form.SIZE_OR_ZERO, from = "64", to = "4GB", change = NEW)
+    String max__bytes__per__second() default "0";
+
     /** Connections at a time whose CONNECT has not been accepted; more are closed at once. */
     @AttributeDefinition(
             name = "max_handshaking_limit",

@@ -54,6 +54,7 @@ record ListenerSettings(
      * @param maxHandshaking connections at a time whose CONNECT has not been accepted
      * @param handshakeTimeout from accept to the accepted CONNECT
      * @param workers how many loops the connections are spread over; 0 for all
+     * @param maxPerAddress connections at a time from one host; 0 for no limit
      */
-    record Limits(int maxConnections, int maxHandshaking, Duration handshakeTimeout, int workers) {}
+    record Limits(int maxConnections, int maxHandshaking, Duration handshakeTimeout, int workers, int maxPerAddress) {}
 }

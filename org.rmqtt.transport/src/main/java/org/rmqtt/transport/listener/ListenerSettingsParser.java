@@ -54,7 +54,8 @@ final class ListenerSettingsParser {
                         config.max__connections(),
                         config.max__handshaking__limit(),
                         parseDuration(config.handshake__timeout()),
-                        config.workers()),
+                        config.workers(),
+                        config.max__connections__per__address()),
                 config.proxy__protocol() ? parseDuration(config.proxy__protocol__timeout()) : null,
                 kind.isSecure() ? tls() : null,
                 webSocketPath(),
@@ -157,7 +158,9 @@ final class ListenerSettingsParser {
                 config.max__topic__levels(),
                 config.max__subscriptions(),
                 config.max__topic__aliases(),
-                packetSize());
+                packetSize(),
+                config.max__publishes__per__second(),
+                ConfigValues.parseSize(config.max__bytes__per__second()));
     }
 
     private int packetSize() {

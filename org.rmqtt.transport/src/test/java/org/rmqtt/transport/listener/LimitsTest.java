@@ -2,6 +2,8 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.packet.Connect;
@@ -98,6 +100,24 @@ class LimitsTest {
                     assertThat(server.gate.take().connection().loop().index()).isZero();
                 }
             }
+        }
+    }
+
+    @Test
+    void closesWhoFindsTooManyOfItsAddressWaiting() throws Exception {
+        try (Listening server = new Listening("max_connections_per_address", 1, "workers", 1)) {
+            List<TestClient> clients = new ArrayList<>();
+            for (int i = 0; i <= AddressPlaces.MAX_WAITING; i++) {
+                clients.add(new TestClient(server.listener.boundAddress()));
+            }
+            try (TestClient last = new TestClient(server.listener.boundAddress())) {
+                last.expectClosed();
+            }
+            for (TestClient each : clients) {
+                each.connect(MqttVersion.V5);
+                each.close();
+            }
+            assertThat(server.listener.refused()).isOne();
         }
     }
 }

@@ -30,7 +30,8 @@ class ListenerSettingsParserTest {
         assertThat(settings.enabled()).isTrue();
         assertThat(settings.socket().kind()).isEqualTo(ListenerKind.TCP);
         assertThat(settings.socket().address().getPort()).isEqualTo(1883);
-        assertThat(settings.limits()).isEqualTo(new ListenerSettings.Limits(1_024_000, 500, Duration.ofSeconds(30), 0));
+        assertThat(settings.limits())
+                .isEqualTo(new ListenerSettings.Limits(1_024_000, 500, Duration.ofSeconds(30), 0, 0));
         assertThat(settings.proxyTimeout()).isNull();
         assertThat(settings.tls()).isNull();
         assertThat(settings.policy().access().allowAnonymous()).isFalse();

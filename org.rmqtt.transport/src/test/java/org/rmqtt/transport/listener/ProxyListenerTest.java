@@ -119,4 +119,22 @@ class ProxyListenerTest {
             assertThat(silent.localAddress()).isNotNull();
         }
     }
+
+    @Test
+    void connectionsOverTheLimitOfTheirAddressWaitForAPlace() throws Exception {
+        try (Listening server = listen("max_connections_per_address", 1);
+                TestClient second = new TestClient(server.listener.boundAddress());
+                TestClient other = new TestClient(server.listener.boundAddress())) {
+            try (TestClient first = new TestClient(server.listener.boundAddress())) {
+                first.send(V1);
+                first.connect(MqttVersion.V5);
+                server.gate.take();
+                second.send(of(V1, connect(MqttVersion.V5)));
+                other.send(raw("PROXY TCP4 192.0.2.8 198.51.100.1 4711 1883\r\n"));
+                other.connect(MqttVersion.V5);
+                assertThat(server.gate.take().connection().info().remoteText()).isEqualTo("192.0.2.8:4711");
+            }
+            second.expect(packet(0x20, 0, 0, 0));
+        }
+    }
 }

@@ -1,0 +1,88 @@
+package org.rmqtt.acl;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.Designate;
+import org.rmqtt.acl.rule.Rule;
+import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authenticator;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.security.support.SecurityServices;
+
+/** {@code rmqtt-acl}. */
+@Component(
+        name = Acl.PID,
+        service = {},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = AclConfig.class)
+public final class Acl implements Authenticator, Authorizer {
+    static final String PID = "org.rmqtt.acl";
+
+    private final SecurityServices services;
+
+    /** Null until there have been rules that can be read. */
+    private volatile RuleBook rules;
+
+    /** Reads the rules and offers them. */
+    @Activate
+    public Acl(BundleContext context, Map<String, Object> properties) {
+        services = new SecurityServices(context, "rmqtt-acl", this);
+        modified(properties);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        services.configure(() -> {
+            AclConfig config = new Settings(PID).as(AclConfig.class, properties);
+            rules = new RuleBook(
+                    properties.containsKey("rules") ? List.of(config.rules()) : Rule.DEFAULTS,
+                    config.disconnect__if__pub__rejected());
+            return config.priority();
+        });
+    }
+
+    @Deactivate
+    void deactivate() {
+        services.close();
+    }
+
+    @Override
+    public boolean looksAtAnonymous() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
+        return CompletableFuture.completedFuture(rules == null ? AuthDecision.UNAVAILABLE : rules.connect(client));
+    }
+
+    @Override
+    public AuthDecision review(ClientInfo client, boolean letIn) {
+        return rules == null ? Authenticator.super.review(client, letIn) : rules.connect(client);
+    }
+
+    @Override
+    public Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain) {
+        return rules == null
+                ? new Verdict.Unavailable("the rules cannot be read", true)
+                : rules.authorize(client, action, topic);
+    }
+
+    @Override
+    public Stance stance(ClientInfo client, Action action) {
+        return rules == null ? Stance.DECIDES : rules.stance(client, action);
+    }
+}

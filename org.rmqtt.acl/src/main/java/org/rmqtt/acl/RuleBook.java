@@ -1,0 +1,149 @@
+package org.rmqtt.acl;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.acl.rule.Rule;
+import org.rmqtt.acl.rule.Who;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.TopicRule;
+import org.rmqtt.api.security.Verdict;
+
+/** What a list of rules says. Those about one user or client id cost the others nothing. Immutable. */
+final class RuleBook {
+    private static final AuthDecision NO_RULE =
+            new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "no rule of rmqtt-acl lets it connect");
+
+    private final List<Entry> general = new ArrayList<>();
+    private final Map<String, List<Entry>> byUser = new HashMap<>();
+    private final Map<String, List<Entry>> byClientId = new HashMap<>();
+    private final Verdict.Known otherwise;
+
+    private record Entry(int number, Rule rule, Verdict.Known verdict) {
+        TopicRule about(String filter, boolean literal) {
+            return new TopicRule(verdict, rule.control().actions(), filter, literal, TopicRule.ANY_QOS, null);
+        }
+    }
+
+    /** Reads rules; an {@link IllegalArgumentException} says which one is wrong. */
+    RuleBook(List<String> rules, boolean disconnect) {
+        otherwise = new Verdict.Known(false, "no rule of rmqtt-acl allows it", disconnect, Verdict.UNTIL_CHANGE);
+        for (int number = 1; number <= rules.size(); number++) {
+            try {
+                add(number, Rule.parse(rules.get(number - 1)), disconnect);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("rule " + number + ": " + e.getMessage(), e);
+            }
+        }
+    }
+
+    private void add(int number, Rule rule, boolean disconnect) {
+        Who who = rule.who();
+        if (who == null) {
+            return;
+        }
+        String name = "rule " + number + " of rmqtt-acl" + (rule.name() == null ? "" : " (" + rule.name() + ")");
+        Entry entry = new Entry(number, rule, new Verdict.Known(rule.allows(), name, disconnect, Verdict.UNTIL_CHANGE));
+        if (who.clientId() != null) {
+            byClientId.computeIfAbsent(who.clientId(), any -> new ArrayList<>()).add(entry);
+        } else if (who.user() != null) {
+            byUser.computeIfAbsent(who.user(), any -> new ArrayList<>()).add(entry);
+        } else {
+            general.add(entry);
+        }
+    }
+
+    /** The rules that may be about a client, in their order. */
+    private List<Entry> candidates(ClientInfo client) {
+        List<Entry> ofUser = byUser.getOrDefault(client.username(), List.of());
+        List<Entry> ofId = byClientId.getOrDefault(client.clientId(), List.of());
+        if (ofUser.isEmpty() && ofId.isEmpty()) {
+            return general;
+        }
+        List<Entry> all = new ArrayList<>(general);
+        all.addAll(ofUser);
+        all.addAll(ofId);
+        all.sort(Comparator.comparingInt(Entry::number));
+        return all;
+    }
+
+    /** RMQTT does not ask about anonymous clients where they are allowed: only a rule that can mean nothing else keeps them out. */
+    AuthDecision connect(ClientInfo client) {
+        boolean isGuest = client.username() == null
+                && client.connection().policy().access().allowAnonymous();
+        for (Entry entry : candidates(client)) {
+            Rule rule = entry.rule;
+            boolean isExpress = rule.control() == Rule.Control.CONNECT;
+            if (!isExpress && rule.control() != Rule.Control.ALL || !rule.who().is(client)) {
+                continue;
+            }
+            if (rule.allows()) {
+                return isGuest ? AuthDecision.UNKNOWN : allowed(rule.who(), isExpress, client);
+            }
+            if (!isGuest || isExpress || rule.who() != Who.ALL && rule.topics() == null) {
+                return new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, entry.verdict.reason());
+            }
+        }
+        return isGuest ? AuthDecision.UNKNOWN : NO_RULE;
+    }
+
+    /** A rule that hands out rights is no way past the plug-ins that check credentials. */
+    private static AuthDecision allowed(Who who, boolean isExpress, ClientInfo client) {
+        AuthDecision allow = new AuthDecision.Allow(who.superuser());
+        if (who.password() != null || isExpress && who != Who.ALL) {
+            return allow;
+        }
+        boolean isCertified = client.username() != null && !client.claimsName();
+        return who != Who.ALL || isCertified ? new AuthDecision.Unknown(allow) : AuthDecision.UNKNOWN;
+    }
+
+    Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
+        List<TopicRule> own = new ArrayList<>();
+        for (Entry entry : candidates(client)) {
+            Rule rule = entry.rule;
+            if (!isAbout(rule, client, action)) {
+                continue;
+            }
+            if (rule.topics() == null) {
+                own.add(entry.about(null, false));
+                break;
+            }
+            for (Rule.Topic each : rule.topics()) {
+                String filter = each.filter().filter(client, rule.allows());
+                if (filter != null) {
+                    own.add(entry.about(filter, each.literal()));
+                }
+            }
+        }
+        return TopicRule.decide(own, action, topic, QoS.AT_MOST_ONCE, false).orElse(otherwise);
+    }
+
+    Authorizer.Stance stance(ClientInfo client, Authorizer.Action action) {
+        boolean allowsSome = false;
+        boolean deniesSome = false;
+        for (Entry entry : candidates(client)) {
+            Rule rule = entry.rule;
+            if (isAbout(rule, client, action)) {
+                allowsSome |= rule.allows();
+                deniesSome |= !rule.allows();
+                if (allowsSome && deniesSome) {
+                    return Authorizer.Stance.DECIDES;
+                }
+                if (rule.topics() == null) {
+                    return allowsSome ? Authorizer.Stance.ALLOWS : Authorizer.Stance.DENIES;
+                }
+            }
+        }
+        return allowsSome ? Authorizer.Stance.DECIDES : Authorizer.Stance.DENIES;
+    }
+
+    private static boolean isAbout(Rule rule, ClientInfo client, Authorizer.Action action) {
+        return rule.control().actions().contains(action) && rule.who().is(client);
+    }
+}

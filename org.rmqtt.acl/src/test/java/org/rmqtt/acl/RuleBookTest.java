@@ -1,0 +1,114 @@
+package org.rmqtt.acl;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.acl.rule.Rule;
+import org.rmqtt.api.connection.ConnectionInfo;
+import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Network;
+
+class RuleBookTest {
+    private static ClientInfo client(String id, String user, String address) {
+        InetSocketAddress remote = new InetSocketAddress(Network.parse(address).address(), 1);
+        return new ClientInfo(
+                id,
+                user,
+                MqttVersion.V5,
+                false,
+                new ConnectionInfo("tcp.test", remote, remote, null, ConnectionPolicy.DEFAULT));
+    }
+
+    private static RuleBook book(String... rules) {
+        return new RuleBook(List.of(rules), true);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "ada,10.0.0.1,a/#,true",
+        "ada,10.0.0.1,+/+,true",
+        "ada,10.0.0.1,#,false",
+        "ada,10.0.0.1,+/#,false",
+        "ada,10.0.0.1,$SYS/+/1,false",
+        "dashboard,10.0.0.1,$SYS/#,true",
+        "ada,127.0.0.1,#,true",
+        "ada,::1,$SYS/#,true"
+    })
+    void theDefaultsAreThoseOfRmqtt(String user, String address, String filter, boolean allowed) {
+        RuleBook book = new RuleBook(Rule.DEFAULTS, true);
+        ClientInfo client = client("c", user, address);
+        assertThat(book.authorize(client, Authorizer.Action.SUBSCRIBE, filter).allowed())
+                .isEqualTo(allowed);
+        assertThat(book.stance(client, Authorizer.Action.PUBLISH)).isEqualTo(Authorizer.Stance.ALLOWS);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "a,a/x,true",
+        "a,b/x,false",
+        "+,b/x,false",
+        "+,+/x,false",
+        "b/x,b/x/y,false",
+        "$SYS,$SYS/x,false",
+        "%u,ada/x,false",
+        "%u,%u/x,true"
+    })
+    void aClientIdIsOneLevelAndNothingElse(String id, String filter, boolean allowed) {
+        assertThat(book("['ALLOW', 'all', 'PubSub', ['%c/#']]")
+                        .authorize(client(id, "ada", "::2"), Authorizer.Action.SUBSCRIBE, filter)
+                        .allowed())
+                .isEqualTo(allowed);
+    }
+
+    @Test
+    void theOrderHoldsWhoeverARuleIsAbout() {
+        RuleBook book = book(
+                "['deny', {clientid = 'c'}, 'publish', ['a/1']]",
+                "['allow', {user = 'ada'}, 'publish', ['a/+']]",
+                "['deny', 'all', 'publish', ['a/#']]",
+                "['allow', {clientid = 'c', protocol = 4}]");
+        assertThat(Stream.of("a/1", "a/2", "a/2/3", "b")
+                        .map(topic -> book.authorize(client("c", "ada", "::2"), Authorizer.Action.PUBLISH, topic)
+                                .reason()))
+                .containsExactly(
+                        "rule 1 of rmqtt-acl",
+                        "rule 2 of rmqtt-acl",
+                        "rule 3 of rmqtt-acl",
+                        "no rule of rmqtt-acl allows it");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{}",
+                "{usr = 'ada'}",
+                "{clientid = 5}",
+                "{protocol = '5'}",
+                "{superuser = true}",
+                "{ipaddr = 'localhost'}",
+                "{user = 'ada', password = 123}"
+            })
+    void aWrongTableMatchesNobody(String table) {
+        String rule = "['allow', " + table + "]";
+        assertThat(Rule.parse(rule).flaw()).isNotEmpty();
+        assertThat(book(rule).connect(client("5", "ada", "127.0.0.1"))).isInstanceOf(AuthDecision.Deny.class);
+    }
+
+    @Test
+    void anonymousClientsAreKeptOutOnlyOnPurpose() {
+        ClientInfo guest = client("c", null, "10.0.0.1");
+        assertThat(book("['deny', 'all']").connect(guest)).isEqualTo(AuthDecision.UNKNOWN);
+        assertThat(book("['deny', 'all', 'connect']").connect(guest)).isInstanceOf(AuthDecision.Deny.class);
+        assertThat(book("['deny', {ipaddr = '10.0.0.0/8'}]").connect(guest)).isInstanceOf(AuthDecision.Deny.class);
+    }
+}

@@ -1,0 +1,240 @@
+package org.rmqtt.auth.file;
+
+import java.io.IOException;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.commons.codec.digest.DigestUtils;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.Designate;
+import org.rmqtt.api.access.Users;
+import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authenticator;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Grant;
+import org.rmqtt.api.security.PasswordDigest;
+import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.security.support.SlowChecks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code rmqtt-auth-file}. */
+@Component(
+        name = FileAuth.PID,
+        service = {Users.class, PluginFigures.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = FileConfig.class)
+public final class FileAuth implements Authenticator, Users, PluginFigures {
+    static final String PID = "org.rmqtt.auth.file";
+    private static final String NAME = "rmqtt-auth-file";
+    private static final Logger LOG = LoggerFactory.getLogger(FileAuth.class);
+    private static final long LOOK_MILLIS = 100;
+    private static final int MOST_PROBLEMS = 20;
+
+    /** The attribute that tells by which hash a client was let in. */
+    private static final String LINE = "rmqtt-auth-file.line";
+
+    /** A name that nobody knows is refused also where anonymous clients are allowed, since rules go by names. */
+    private static final AuthDecision STRANGER = new AuthDecision.Unknown(AuthDecision.BAD_CREDENTIALS);
+
+    private final SecurityServices services;
+    private final SlowChecks checks = new SlowChecks(NAME);
+    private final ScheduledExecutorService watcher = SlowChecks.threads(NAME + "-watch", 1);
+
+    /** The password that has been right for each hash, so that a client that comes again costs no time. */
+    private final Map<PasswordFile.User, PasswordDigest> proven = new ConcurrentHashMap<>();
+
+    /** Null until a file has been read. */
+    private volatile Map<String, PasswordFile.User> users;
+
+    // guarded by this, which no loop asks for
+    private PasswordFile file;
+    private String read = "";
+    private String seen = "";
+
+    /** Reads the file and begins to watch it. */
+    @Activate
+    public FileAuth(BundleContext context, Map<String, Object> properties) {
+        services = new SecurityServices(context, NAME, this);
+        modified(properties);
+        watcher.scheduleWithFixedDelay(this::look, LOOK_MILLIS, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        services.configure(() -> {
+            FileConfig config = new Settings(PID).as(FileConfig.class, properties);
+            if (config.password__file().isBlank()) {
+                throw new IllegalArgumentException("password_file is empty");
+            }
+            file = new PasswordFile(services.file(config.password__file()));
+            load();
+            return config.priority();
+        });
+    }
+
+    @Deactivate
+    void deactivate() {
+        watcher.shutdown();
+        services.close();
+    }
+
+    /** {@code htpasswd} writes in place: a file is read when it has been the same for two looks. */
+    private synchronized void look() {
+        String now = file == null ? "" : file.stamp();
+        if (!now.equals(read) && now.equals(seen)) {
+            load();
+        }
+        seen = now;
+    }
+
+    private void load() {
+        read = file.stamp();
+        try {
+            AtomicInteger wrong = new AtomicInteger();
+            Map<String, PasswordFile.User> now = file.read(problem -> {
+                if (wrong.incrementAndGet() <= MOST_PROBLEMS) {
+                    LOG.error("{}", problem);
+                }
+            });
+            if (users == null || read.equals(file.stamp())) {
+                users = now;
+                proven.keySet().retainAll(new HashSet<>(now.values()));
+                services.changed();
+                LOG.info(
+                        "{} has {} users{}",
+                        file.path(),
+                        now.size(),
+                        wrong.get() == 0 ? "" : " and " + wrong + " wrong lines");
+            }
+        } catch (IOException e) {
+            LOG.warn(
+                    "{}; {}",
+                    file.describe(e),
+                    users == null ? "there are no users, which rmqttd passwd adds" : "the users stay as they were");
+        }
+    }
+
+    private Map<String, PasswordFile.User> users() {
+        return Objects.requireNonNullElse(users, Collections.emptyMap());
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
+        PasswordFile.User user = users().get(client.username());
+        if (user == null) {
+            return CompletableFuture.completedFuture(stranger(client));
+        }
+        if (password == null || user.kind() == null) {
+            return CompletableFuture.completedFuture(AuthDecision.BAD_CREDENTIALS);
+        }
+        if (isProven(user, client)) {
+            return CompletableFuture.completedFuture(allow(user));
+        }
+        return checks.run(password.length, () -> {
+            if (!isProven(user, client) && !user.kind().isOf(user.hash(), password)) {
+                return AuthDecision.BAD_CREDENTIALS;
+            }
+            proven.put(user, client.password());
+            return allow(user);
+        });
+    }
+
+    private boolean isProven(PasswordFile.User user, ClientInfo client) {
+        return proven.getOrDefault(user, PasswordDigest.NONE).isSame(client.password());
+    }
+
+    private static AuthDecision stranger(ClientInfo client) {
+        return client.claimsName() ? STRANGER : AuthDecision.UNKNOWN;
+    }
+
+    private static AuthDecision.Allow allow(PasswordFile.User user) {
+        return new AuthDecision.Allow(
+                false,
+                new Grant(Map.of(LINE, DigestUtils.sha256Hex(user.hash()).substring(0, 16)), Grant.NEVER, List.of()));
+    }
+
+    @Override
+    public AuthDecision review(ClientInfo client, boolean letIn) {
+        if (users == null) {
+            return Authenticator.super.review(client, letIn);
+        }
+        PasswordFile.User user = users.get(client.username());
+        if (user == null && !letIn) {
+            return stranger(client);
+        }
+        return user != null && allow(user).grant().equals(client.grant())
+                ? allow(user)
+                : new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "its user has been changed or removed");
+    }
+
+    @Override
+    public SortedMap<String, String> all() {
+        SortedMap<String, String> all = new TreeMap<>();
+        users().forEach((name, user) ->
+                all.put(name, user.kind() == null ? "none" : user.kind().word()));
+        return all;
+    }
+
+    @Override
+    public String hash(String password) {
+        return HashKind.hash(password);
+    }
+
+    @Override
+    public void put(String name, String hash) throws IOException {
+        edit(name, Objects.requireNonNull(hash));
+    }
+
+    @Override
+    public boolean remove(String name) throws IOException {
+        return edit(name, null);
+    }
+
+    private synchronized boolean edit(String name, String hash) throws IOException {
+        if (file == null) {
+            throw new IOException(services.trouble());
+        }
+        try {
+            boolean wasThere = file.put(name, hash);
+            load();
+            return wasThere;
+        } catch (IOException e) {
+            throw new IOException(file.describe(e), e);
+        }
+    }
+
+    @Override
+    public String plugin() {
+        return NAME;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return Map.of("auth.file.busy", checks.refused());
+    }
+
+    @Override
+    public Map<String, Long> gauges() {
+        return Map.of("auth.file.users", (long) users().size());
+    }
+}

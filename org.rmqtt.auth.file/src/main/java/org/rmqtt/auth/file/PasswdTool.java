@@ -1,0 +1,58 @@
+package org.rmqtt.auth.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.Console;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Objects;
+
+/** {@code rmqttd passwd}. */
+public final class PasswdTool {
+    private PasswdTool() {}
+
+    /**
+     * Changes a password file. The password comes from the terminal or the standard input, since a command line is no secret.
+     *
+     * @param arguments {@code set} or {@code delete}, the file and the user
+     * @return the exit code
+     */
+    public static int run(String[] arguments, PrintStream out, PrintStream err) {
+        PasswordFile file = new PasswordFile(Path.of(arguments[1]));
+        String user = arguments[2];
+        try {
+            if (arguments[0].equals("set")) {
+                out.println(user + (file.put(user, HashKind.hash(password())) ? " has a new password" : " is added"));
+            } else if (file.put(user, null)) {
+                out.println(user + " is removed");
+            } else {
+                throw new IllegalArgumentException(file.path() + " has no user " + user);
+            }
+            return 0;
+        } catch (IOException e) {
+            err.println("rmqttd: " + file.describe(e));
+        } catch (IllegalArgumentException e) {
+            err.println("rmqttd: " + e.getMessage());
+        }
+        return 1;
+    }
+
+    private static String password() throws IOException {
+        Console terminal = System.console();
+        if (terminal == null) {
+            return Objects.requireNonNullElse(
+                    new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine(), "");
+        }
+        char[] first = terminal.readPassword("Password: ");
+        // some versions of Java have a console for a pipe too, which ends here
+        char[] second = terminal.readPassword("Once more: ");
+        if (first == null || second != null && !Arrays.equals(first, second)) {
+            throw new IllegalArgumentException("the passwords differ");
+        }
+        return String.valueOf(first);
+    }
+}

@@ -1,0 +1,2 @@
+/** Users and their passwords in a file. */
+package org.rmqtt.auth.file;

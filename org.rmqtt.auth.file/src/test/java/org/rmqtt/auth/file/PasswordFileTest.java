@@ -1,0 +1,63 @@
+package org.rmqtt.auth.file;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PasswordFileTest {
+    private static final String HASH = "{SHA}" + "A".repeat(27) + "=";
+
+    @TempDir
+    Path folder;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void anEditKeepsHowTheFileWasSaved(String encoding) throws IOException {
+        String text = "\uFEFF# bob: the plant\r\n\r\n jörg : " + HASH + ":a remark\r\n";
+        PasswordFile file = new PasswordFile(Files.write(folder.resolve("passwd"), text.getBytes(encoding)));
+        assertThat(file.put("bob", HASH)).isFalse();
+        assertThat(file.path()).hasBinaryContent((text + "bob:" + HASH + "\r\n").getBytes(encoding));
+        assertThat(file.read(problem -> {
+                    throw new AssertionError(problem);
+                }))
+                .containsOnlyKeys("jörg", "bob");
+    }
+
+    @Test
+    void wrongLinesAreNamedAndNotQuoted() throws IOException {
+        PasswordFile file = new PasswordFile(Files.write(
+                folder.resolve("passwd"),
+                ("ada:s3cret\ns3cret\nada:" + HASH + "\njörg:" + HASH).getBytes(StandardCharsets.ISO_8859_1)));
+        List<String> problems = new ArrayList<>();
+        assertThat(file.read(problems::add)).isEqualTo(Map.of("ada", new PasswordFile.User("", null)));
+        assertThat(problems.toString())
+                .containsSubsequence(
+                        "passwd:1",
+                        "no hash",
+                        "passwd:2",
+                        "not name:hash",
+                        "passwd:3",
+                        "same user",
+                        "passwd:4",
+                        "UTF-8")
+                .doesNotContain("s3cret");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "a:b", "a\nb", "#a", " a"})
+    void aNameCannotWriteAnotherLine(String name) {
+        assertThatThrownBy(() -> new PasswordFile(folder.resolve("passwd")).put(name, HASH))
+                .hasMessageContaining("a user name has");
+    }
+}

@@ -1,0 +1,135 @@
+package org.rmqtt.auth.http;
+
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.AttributeType;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.Takes;
+
+/** The keys of {@code rmqtt-auth-http.toml}. */
+@ObjectClassDefinition(name = "RMQTT HTTP authentication", description = "All live.")
+@interface HttpConfig {
+    /** Asked about each CONNECT. */
+    @AttributeDefinition(name = "http_auth_req.url", description = "Asked about each CONNECT.", required = false)
+    @Takes
+    String http__auth__req_url() default "";
+
+    /** With get the parameters are in the query. */
+    @AttributeDefinition(name = "http_auth_req.method", description = "With get the parameters are in the query.")
+    @Takes(words = {"post", "get", "put"})
+    String http__auth__req_method() default "post";
+
+    /** Asked about each PUBLISH and subscription. */
+    @AttributeDefinition(
+            name = "http_acl_req.url",
+            description = "Asked about each PUBLISH and subscription.",
+            required = false)
+    @Takes
+    String http__acl__req_url() default "";
+
+    /** With get the parameters are in the query. */
+    @AttributeDefinition(name = "http_acl_req.method", description = "With get the parameters are in the query.")
+    @Takes(words = {"post", "get", "put"})
+    String http__acl__req_method() default "post";
+
+    /** For one question, with waiting and retries. */
+    @AttributeDefinition(name = "http_timeout", description = "For one question, with waiting and retries.")
+    @Takes(value = Takes.Form.DURATION, from = "1ms", to = "1h")
+    String http__timeout() default "5s";
+
+    /** How often a request is repeated that gets no answer, 429 or 5xx. */
+    @AttributeDefinition(
+            name = "http_retry.times",
+            description = "How often a request is repeated that gets no answer, 429 or 5xx.")
+    @Takes(from = "0", to = "100")
+    int http__retry_times() default 3;
+
+    /** The pause before the first repetition. */
+    @AttributeDefinition(name = "http_retry.interval", description = "The pause before the first repetition.")
+    @Takes(value = Takes.Form.DURATION, from = "0", to = "1h")
+    String http__retry_interval() default "1s";
+
+    /** Each further pause is so many times as long. */
+    @AttributeDefinition(name = "http_retry.backoff", description = "Each further pause is so many times as long.")
+    @Takes(from = "1", to = "100")
+    double http__retry_backoff() default 2.0;
+
+    /** Requests under way to each of the two URLs. */
+    @AttributeDefinition(name = "concurrency_limit", description = "Requests under way to each of the two URLs.")
+    @Takes(from = "1", to = "4096")
+    int concurrency__limit() default 128;
+
+    /** Nothing is sent after so many requests in a row without an answer; 0 for never. */
+    @AttributeDefinition(
+            name = "circuit_breaker.failures",
+            description = "Nothing is sent after so many requests in a row without an answer; 0 for never.")
+    @Takes(from = "0")
+    int circuit__breaker_failures() default 20;
+
+    /** How long it is until one request tries again. */
+    @AttributeDefinition(name = "circuit_breaker.pause", description = "How long it is until one request tries again.")
+    @Takes(value = Takes.Form.DURATION, from = "1ms", to = "1h")
+    String circuit__breaker_pause() default "2s";
+
+    /** Without a usable answer the client is refused; if false, the next plug-in is asked. */
+    @AttributeDefinition(
+            name = "deny_if_error",
+            description = "Without a usable answer the client is refused; if false, the next plug-in is asked.")
+    @Takes
+    boolean deny__if__error() default true;
+
+    /** Asks about clients without a user name also where they are allowed. */
+    @AttributeDefinition(
+            name = "ask_anonymous",
+            description = "Asks about clients without a user name also where they are allowed.")
+    @Takes
+    boolean ask__anonymous() default false;
+
+    /** A publisher that is refused loses its connection. */
+    @AttributeDefinition(
+            name = "disconnect_if_pub_rejected",
+            description = "A publisher that is refused loses its connection.")
+    @Takes
+    boolean disconnect__if__pub__rejected() default true;
+
+    /** A connection ends at the expire_at of its answer. */
+    @AttributeDefinition(
+            name = "disconnect_if_expiry",
+            description = "A connection ends at the expire_at of its answer.")
+    @Takes
+    boolean disconnect__if__expiry() default false;
+
+    /** A file with the only authorities that are trusted; without it, those of the JDK. */
+    @AttributeDefinition(
+            name = "tls.ca",
+            description = "A file with the only authorities that are trusted; without it, those of the JDK.",
+            required = false)
+    @Takes
+    String tls_ca() default "";
+
+    /** The certificate that is shown to the service. */
+    @AttributeDefinition(
+            name = "tls.cert",
+            description = "The certificate that is shown to the service.",
+            required = false)
+    @Takes
+    String tls_cert() default "";
+
+    /** Its key, unless the same file has it. */
+    @AttributeDefinition(name = "tls.key", description = "Its key, unless the same file has it.", required = false)
+    @Takes
+    String tls_key() default "";
+
+    /** That of the key or of a PKCS#12 file. */
+    @AttributeDefinition(
+            name = "tls.key_password",
+            description = "That of the key or of a PKCS#12 file.",
+            type = AttributeType.PASSWORD,
+            required = false)
+    @Takes
+    String tls_key__password() default "";
+
+    /** Plug-ins with a higher one are asked first. */
+    @AttributeDefinition(name = "priority", description = "Plug-ins with a higher one are asked first.")
+    @Takes(from = "0")
+    int priority() default 100;
+}

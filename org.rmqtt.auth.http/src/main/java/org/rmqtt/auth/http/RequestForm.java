@@ -1,0 +1,105 @@
+package org.rmqtt.auth.http;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import com.google.gson.JsonObject;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpRequest;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.Template;
+
+/** How one of the two requests is made. Immutable. */
+final class RequestForm {
+    private static final Pattern PLACEHOLDERS = Pattern.compile("%[ucarPAt]");
+
+    /** The HTTP client sets these; RMQTT's own file has one of them. */
+    private static final List<String> OF_THE_CLIENT =
+            List.of("connection", "content-length", "expect", "host", "upgrade");
+
+    private static final String CONTENT_TYPE = "content-type";
+
+    private final URI url;
+    private final String method;
+    private final boolean isJson;
+    private final HttpRequest.Builder common;
+    private final Map<String, Template> parameters = new TreeMap<>();
+
+    /** Reads the keys of a table; an {@link IllegalArgumentException} says what is wrong, and quotes no value. */
+    RequestForm(String table, String address, String method, Map<String, Object> properties) {
+        this.method = method.toUpperCase(Locale.ROOT);
+        try {
+            url = URI.create(address.strip().replaceFirst("#.*", ""));
+            common = HttpRequest.newBuilder(url);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(
+                    table + ".url is no http or https URL with the name or address of a host", e);
+        }
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        if (url.getUserInfo() != null) {
+            headers.put(
+                    "Authorization",
+                    "Basic "
+                            + Base64.getEncoder()
+                                    .encodeToString(url.getUserInfo().getBytes(UTF_8)));
+        }
+        below("http_headers.", properties, headers::put);
+        below(table + ".headers.", properties, headers::put);
+        below(table + ".params.", properties, (name, value) -> parameters.put(name, new Template(value, PLACEHOLDERS)));
+        OF_THE_CLIENT.forEach(headers::remove);
+        isJson = headers.getOrDefault(CONTENT_TYPE, "").toLowerCase(Locale.ROOT).contains("application/json");
+        if (!isJson) {
+            headers.put(CONTENT_TYPE, "application/x-www-form-urlencoded");
+        }
+        headers.forEach((name, value) -> {
+            try {
+                common.header(name, value);
+            } catch (IllegalArgumentException e) {
+                throw new IllegalArgumentException("the header " + name + " has characters that HTTP does not take", e);
+            }
+        });
+    }
+
+    private static void below(String prefix, Map<String, Object> properties, BiConsumer<String, String> taker) {
+        properties.forEach((key, value) -> {
+            if (key.startsWith(prefix)) {
+                taker.accept(key.substring(prefix.length()), value.toString());
+            }
+        });
+    }
+
+    /** The request about a client; of {@code %P}, {@code %A} and {@code %t} those are empty that the map does not have. */
+    HttpRequest about(ClientInfo client, Map<String, String> more) {
+        JsonObject json = new JsonObject();
+        StringJoiner form = new StringJoiner("&");
+        parameters.forEach((name, template) -> {
+            String value = template.fill(placeholder -> Objects.requireNonNullElse(
+                    Template.valueOf(placeholder, client), more.getOrDefault(placeholder, "")));
+            json.addProperty(name, value);
+            form.add(URLEncoder.encode(name, UTF_8) + "=" + URLEncoder.encode(value, UTF_8));
+        });
+        return method.equals("GET")
+                ? common.copy()
+                        .uri(URI.create(url + (url.getRawQuery() == null ? "?" : "&") + form))
+                        .build()
+                : common.copy()
+                        .method(method, HttpRequest.BodyPublishers.ofString(isJson ? json.toString() : form.toString()))
+                        .build();
+    }
+
+    /** Without what may be secret. */
+    @Override
+    public String toString() {
+        return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())
+                + url.getRawPath();
+    }
+}

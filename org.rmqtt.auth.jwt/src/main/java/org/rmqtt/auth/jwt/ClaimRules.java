@@ -1,0 +1,73 @@
+package org.rmqtt.auth.jwt;
+
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.ValueType;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Grant;
+import org.rmqtt.api.security.support.Grants;
+import org.rmqtt.api.security.support.Template;
+
+/** What the claims of a token must be, and what they grant. Immutable. */
+final class ClaimRules {
+    private static final String PREFIX = "validate_claims.";
+
+    private final JwtConfig config;
+    private final long leewayMillis;
+    private final Map<String, List<Template>> expected = new TreeMap<>();
+
+    ClaimRules(JwtConfig config, Map<String, Object> properties) {
+        this.config = config;
+        leewayMillis = ConfigValues.parseDuration(config.leeway()).toMillis();
+        properties.forEach((key, value) -> {
+            if (key.startsWith(PREFIX)) {
+                expected.put(
+                        key.substring(PREFIX.length()),
+                        Arrays.stream(new ValueType.Choices().convert(value))
+                                .map(text -> new Template(text, Template.OF_CLIENT))
+                                .toList());
+            }
+        });
+        expected.keySet().removeAll(Set.of("exp", "nbf"));
+        // as in RMQTT
+        expected.computeIfPresent(
+                "sub", (name, values) -> values.stream().limit(1).toList());
+    }
+
+    /** Lets a client in; an {@link IllegalArgumentException} says why not, and quotes no claim. */
+    AuthDecision.Allow allow(Map<String, Object> claims, ClientInfo client, long nowMillis) {
+        long end = Grants.millis(claims, "exp", Grant.NEVER);
+        if (config.validate__claims_exp() && claims.get("exp") == null) {
+            throw new IllegalArgumentException("it has no exp");
+        }
+        if (config.validate__claims_exp() && end <= nowMillis - leewayMillis) {
+            throw new IllegalArgumentException("it has expired");
+        }
+        if (config.validate__claims_nbf() && Grants.millis(claims, "nbf", 0) > nowMillis + leewayMillis) {
+            throw new IllegalArgumentException("it is not valid yet");
+        }
+        expected.forEach((name, values) -> {
+            Object claim = claims.get(name);
+            List<?> has = claim instanceof List<?> list && (name.equals("aud") || name.equals("iss"))
+                    ? list
+                    : Collections.singletonList(claim);
+            if (values.stream()
+                    .map(value -> value.fill(placeholder -> Template.valueOf(placeholder, client)))
+                    .noneMatch(value -> value != null && has.contains(value))) {
+                throw new IllegalArgumentException("its " + name + " is not what is expected");
+            }
+        });
+        return new AuthDecision.Allow(
+                Boolean.TRUE.equals(claims.get("superuser")),
+                new Grant(
+                        Grants.attributes(claims),
+                        config.disconnect__if__expiry() ? end : Grant.NEVER,
+                        Grants.rules(claims.get("acl"), client, config.disconnect__if__pub__rejected())));
+    }
+}

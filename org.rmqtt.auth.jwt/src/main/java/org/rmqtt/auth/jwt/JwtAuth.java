@@ -1,0 +1,148 @@
+package org.rmqtt.auth.jwt;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.LongAdder;
+import org.jose4j.jwk.JsonWebKey;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.metatype.annotations.Designate;
+import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.Authenticator;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.security.support.SlowChecks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code rmqtt-auth-jwt}. */
+@Component(
+        name = JwtAuth.PID,
+        service = PluginFigures.class,
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = JwtConfig.class)
+public final class JwtAuth implements Authenticator, PluginFigures {
+    static final String PID = "org.rmqtt.auth.jwt";
+    private static final String NAME = "rmqtt-auth-jwt";
+    private static final Logger LOG = LoggerFactory.getLogger(JwtAuth.class);
+    private static final int GOOD_SECRET_CHARS = 32;
+
+    /** Somebody else may know the password; but a name is not taken on trust, since rules go by names. */
+    private static final AuthDecision NO_TOKEN =
+            new AuthDecision.Unknown(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "it has no token"));
+
+    private final SecurityServices services;
+    private final SlowChecks checks = new SlowChecks(NAME);
+    private final ScheduledExecutorService thread = SlowChecks.threads(NAME + "-keys", 1);
+    private final LongAdder refused = new LongAdder();
+
+    /** Null until there have been settings that can be used. */
+    private volatile Setup setup;
+
+    private record Setup(boolean isInUsername, ClaimRules rules, KeyRing ring) {}
+
+    /** Reads the keys and begins to answer. */
+    @Activate
+    public JwtAuth(BundleContext context, Map<String, Object> properties) {
+        services = new SecurityServices(context, NAME, this);
+        modified(properties);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        services.configure(() -> {
+            JwtConfig config = new Settings(PID).as(JwtConfig.class, properties);
+            Setup before = setup;
+            setup = new Setup(
+                    config.from().equals("username"),
+                    new ClaimRules(config, properties),
+                    KeyRing.of(config, services::file, thread));
+            if (before != null) {
+                before.ring.close();
+            }
+            warn(config);
+            return config.priority();
+        });
+    }
+
+    private static void warn(JwtConfig config) {
+        if (!config.validate__claims_exp()) {
+            LOG.warn("tokens need no end, and may be past it; to change that, write validate_claims.exp = true");
+        }
+        if (config.jwks().isBlank()
+                && config.encrypt().equals("hmac-based")
+                && config.hmac__secret().length() < GOOD_SECRET_CHARS) {
+            LOG.warn(
+                    "hmac_secret has fewer than {} characters: who has seen one token may guess it", GOOD_SECRET_CHARS);
+        }
+    }
+
+    @Deactivate
+    void deactivate() {
+        services.close();
+        if (setup != null) {
+            setup.ring.close();
+        }
+    }
+
+    /** MQTT 5.0 has passwords without a user name. */
+    @Override
+    public boolean looksAtAnonymous() {
+        return true;
+    }
+
+    @Override
+    public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
+        Setup now = setup;
+        if (now == null) {
+            return CompletableFuture.completedFuture(AuthDecision.UNAVAILABLE);
+        }
+        String text = now.isInUsername
+                ? Objects.requireNonNullElse(client.username(), "")
+                : password == null ? "" : new String(password, UTF_8);
+        Token token = Token.of(text.strip()).orElse(null);
+        if (token == null) {
+            return CompletableFuture.completedFuture(client.username() == null ? AuthDecision.UNKNOWN : NO_TOKEN);
+        }
+        CompletionStage<?> keys =
+                now.ring.lacks(token.keyId()) ? now.ring.renew() : CompletableFuture.completedFuture(null);
+        return checks.run(text.length(), keys, () -> check(token, client, now));
+    }
+
+    private AuthDecision check(Token token, ClientInfo client, Setup now) {
+        List<JsonWebKey> keys = now.ring.keys();
+        try {
+            return keys.isEmpty()
+                    ? AuthDecision.UNAVAILABLE
+                    : now.rules.allow(token.claims(keys), client, System.currentTimeMillis());
+        } catch (IllegalArgumentException e) {
+            refused.increment();
+            return new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "the token is refused: " + e.getMessage());
+        }
+    }
+
+    @Override
+    public String plugin() {
+        return NAME;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return new TreeMap<>(Map.of("auth.jwt.refused", refused.sum(), "auth.jwt.busy", checks.refused()));
+    }
+}

@@ -1,0 +1,204 @@
+package org.rmqtt.auth.jwt;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jose4j.jwk.JsonWebKey;
+import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.http.HttpCalls;
+import org.rmqtt.api.tls.ClientTls;
+import org.rmqtt.config.toml.FileText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The keys of now, read again from time to time. Those that it has stay while no others can be read. Thread-safe; nothing blocks. */
+final class KeyRing implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyRing.class);
+    private static final int MAX_BYTES = 1 << 20;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Between two readings, however many clients come with key ids that nobody knows. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final String name;
+    private final Supplier<CompletableFuture<byte[]>> source;
+    private final Function<String, List<JsonWebKey>> format;
+    private final ScheduledExecutorService thread;
+    private final Future<?> timer;
+    private volatile List<JsonWebKey> keys;
+
+    // guarded by this
+    private CompletableFuture<Void> reading;
+    private long readNanos = System.nanoTime() - PAUSE.toNanos();
+
+    // confined to the thread
+    private byte[] content;
+    private String trouble = "";
+
+    private KeyRing(
+            String name,
+            Supplier<CompletableFuture<byte[]>> source,
+            Function<String, List<JsonWebKey>> format,
+            List<JsonWebKey> keys,
+            Duration period,
+            ScheduledExecutorService thread) {
+        this.name = name;
+        this.source = source;
+        this.format = format;
+        this.keys = keys;
+        this.thread = thread;
+        timer = source == null
+                ? CompletableFuture.completedFuture(null)
+                : thread.scheduleWithFixedDelay(this::renew, 0, period.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** The ring that settings ask for; a file is read at once. An {@link IllegalArgumentException} says why there is none. */
+    static KeyRing of(JwtConfig config, Function<String, Path> files, ScheduledExecutorService thread) {
+        if (config.jwks().matches("(?i)https?://.*")) {
+            HttpRequest request =
+                    HttpRequest.newBuilder(URI.create(config.jwks())).build();
+            HttpClient http = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .connectTimeout(TIMEOUT)
+                    .sslContext(ClientTls.context(files.apply(config.tls_ca()), null))
+                    .build();
+            return new KeyRing(
+                    "jwks at " + request.uri().getHost(),
+                    () -> HttpCalls.send(http, request, TIMEOUT, MAX_BYTES + 1, thread)
+                            .thenApply(KeyRing::body),
+                    json -> KeyFormats.set(json, false),
+                    List.of(),
+                    ConfigValues.parseDuration(config.jwks__refresh()),
+                    thread);
+        }
+        if (!config.jwks().isBlank()) {
+            return ofFile(files.apply(config.jwks()), json -> KeyFormats.set(json, true), thread);
+        }
+        if (config.encrypt().equals("hmac-based")) {
+            return new KeyRing(
+                    "hmac_secret",
+                    null,
+                    null,
+                    KeyFormats.secret(config.hmac__secret(), config.hmac__base64()),
+                    null,
+                    thread);
+        }
+        if (config.public__key().isBlank()) {
+            throw new IllegalArgumentException("encrypt = \"public-key\" needs public_key");
+        }
+        return ofFile(files.apply(config.public__key()), KeyFormats::pem, thread);
+    }
+
+    private static KeyRing ofFile(
+            Path file, Function<String, List<JsonWebKey>> format, ScheduledExecutorService thread) {
+        try {
+            return new KeyRing(
+                    file.toString(),
+                    () -> CompletableFuture.supplyAsync(() -> bytes(file), thread),
+                    format,
+                    format.apply(text(bytes(file))),
+                    PAUSE,
+                    thread);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static byte[] bytes(Path file) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(MAX_BYTES + 1);
+        } catch (IOException e) {
+            throw new IllegalArgumentException(Files.exists(file) ? "it cannot be read" : "it is not there", e);
+        }
+    }
+
+    private static byte[] body(HttpResponse<byte[]> response) {
+        if (response.statusCode() != 200) {
+            throw new IllegalArgumentException("it answers " + response.statusCode());
+        }
+        return response.body();
+    }
+
+    private static String text(byte[] bytes) {
+        if (bytes.length > MAX_BYTES) {
+            throw new IllegalArgumentException("it has more than " + MAX_BYTES + " bytes");
+        }
+        return FileText.of(bytes).text();
+    }
+
+    /** Empty as long as none could be read. */
+    List<JsonWebKey> keys() {
+        return keys;
+    }
+
+    /** Whether reading again may bring the key of an id, which may be null. */
+    boolean lacks(String id) {
+        return keys.stream().noneMatch(key -> Token.isNamed(key, id));
+    }
+
+    /** Completes when the keys have been read again, or could not be. */
+    synchronized CompletionStage<Void> renew() {
+        if (reading == null) {
+            reading = new CompletableFuture<>();
+            thread.schedule(
+                    () -> source.get().whenCompleteAsync(this::take, thread),
+                    readNanos + PAUSE.toNanos() - System.nanoTime(),
+                    TimeUnit.NANOSECONDS);
+        }
+        return reading;
+    }
+
+    private void take(byte[] bytes, Throwable failure) {
+        try {
+            if (failure != null) {
+                complain(failure.getCause());
+            } else if (!Arrays.equals(bytes, content)) {
+                keys = format.apply(text(bytes));
+                content = bytes;
+                trouble = "";
+                LOG.info("{} has {} keys", name, keys.size());
+            }
+        } catch (RuntimeException e) {
+            complain(e);
+        }
+        endReading().complete(null);
+    }
+
+    private synchronized CompletableFuture<Void> endReading() {
+        CompletableFuture<Void> ended = reading;
+        reading = null;
+        readNanos = System.nanoTime();
+        return ended;
+    }
+
+    private void complain(Throwable failure) {
+        String now = Objects.requireNonNullElse(failure.getMessage(), "it cannot be reached");
+        content = null;
+        if (!now.equals(trouble)) {
+            trouble = now;
+            LOG.warn(
+                    "{}: {}; {}", name, now, keys.isEmpty() ? "no token can be checked" : "the keys stay as they were");
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.cancel(false);
+    }
+}

@@ -1,0 +1,73 @@
+package org.rmqtt.auth.jwt;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.jose4j.json.JsonUtil;
+import org.jose4j.jwk.JsonWebKey;
+import org.jose4j.jwk.PublicJsonWebKey;
+import org.jose4j.jws.JsonWebSignature;
+import org.jose4j.lang.JoseException;
+
+/** A text that has the form of a signed token. Nothing of it gets into a message. For one thread at a time. */
+final class Token {
+    private static final Pattern FORM = Pattern.compile("[\\w-]++\\.[\\w-]++\\.[\\w-]*+");
+
+    private final JsonWebSignature signature = new JsonWebSignature();
+    private final String keyId;
+
+    private Token(String text) throws JoseException {
+        signature.setCompactSerialization(text);
+        keyId = signature.getKeyIdHeaderValue();
+    }
+
+    /** Nothing for a password, or any other text. */
+    static Optional<Token> of(String text) {
+        try {
+            return FORM.matcher(text).matches()
+                    ? Optional.of(new Token(text)).filter(token -> token.signature.getAlgorithmHeaderValue() != null)
+                    : Optional.empty();
+        } catch (JoseException | RuntimeException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether a key may be the one of an id, which may be null. */
+    static boolean isNamed(JsonWebKey key, String id) {
+        return id == null || key.getKeyId() == null || id.equals(key.getKeyId());
+    }
+
+    String keyId() {
+        return keyId;
+    }
+
+    /** The claims, if one of the keys has signed them; else an {@link IllegalArgumentException}. */
+    Map<String, Object> claims(List<JsonWebKey> keys) {
+        if (keys.stream().noneMatch(this::isSignedBy)) {
+            throw new IllegalArgumentException("no key that is known here has signed it");
+        }
+        try {
+            return JsonUtil.parseJson(signature.getUnverifiedPayload());
+        } catch (JoseException e) {
+            throw new IllegalArgumentException("its claims are no JSON object", e);
+        }
+    }
+
+    /** The header chooses only within the family of the key: a public key is never taken for a secret, and "none" has no family. */
+    private boolean isSignedBy(JsonWebKey key) {
+        try {
+            if (!isNamed(key, keyId)
+                    || !key.getKeyType().equals(signature.getKeyType())
+                    || key.getAlgorithm() != null && !key.getAlgorithm().equals(signature.getAlgorithmHeaderValue())) {
+                return false;
+            }
+            signature.setKey(key.getKey());
+            // RMQTT takes secrets of any length
+            signature.setDoKeyValidation(key instanceof PublicJsonWebKey);
+            return signature.verifySignature();
+        } catch (JoseException | RuntimeException e) {
+            return false;
+        }
+    }
+}

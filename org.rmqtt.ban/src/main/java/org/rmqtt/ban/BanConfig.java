@@ -1,0 +1,46 @@
+package org.rmqtt.ban;
+
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.Takes;
+
+/** The keys of {@code rmqtt-ban.toml}. */
+@ObjectClassDefinition(name = "RMQTT bans", description = "All live.")
+@interface BanConfig {
+    /** An address is banned at so many refused credentials in a period. */
+    @AttributeDefinition(
+            name = "failed_logins",
+            description = "An address is banned at so many refused credentials in a period.",
+            required = false)
+    @Takes(Takes.Form.RATE)
+    String failed__logins() default "";
+
+    /** An address is banned at so many CONNECT packets in a period. */
+    @AttributeDefinition(
+            name = "connects",
+            description = "An address is banned at so many CONNECT packets in a period.",
+            required = false)
+    @Takes(Takes.Form.RATE)
+    String connects() default "";
+
+    /** A client id is banned at so many accepted connections in a period. */
+    @AttributeDefinition(
+            name = "flapping",
+            description = "A client id is banned at so many accepted connections in a period.",
+            required = false)
+    @Takes(Takes.Form.RATE)
+    String flapping() default "";
+
+    /** How long a ban of these rules lasts. */
+    @AttributeDefinition(name = "ban_time", description = "How long a ban of these rules lasts.")
+    @Takes(value = Takes.Form.DURATION, from = "1s", to = "365d")
+    String ban__time() default "5m";
+
+    /** Addresses and networks that these rules do not count, such as that of a proxy. */
+    @AttributeDefinition(
+            name = "exempt",
+            description = "Addresses and networks that these rules do not count, such as that of a proxy.",
+            required = false)
+    @Takes
+    String[] exempt() default {};
+}

@@ -1,0 +1,49 @@
+package org.rmqtt.ban;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import org.rmqtt.api.config.OwnerFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The bans of a node on its disk: a line that names the format, and one for each record. Calls block. */
+record BanFile(Path path) {
+    private static final Logger LOG = LoggerFactory.getLogger(BanFile.class);
+    private static final String HEAD = "rmqtt bans 1";
+
+    /** What it has; an {@link IllegalArgumentException} says why it cannot be read. */
+    List<BanRecord> read() {
+        List<String> lines;
+        try {
+            lines = new String(Files.readAllBytes(path), UTF_8).lines().toList();
+        } catch (NoSuchFileException e) {
+            return List.of();
+        } catch (IOException e) {
+            throw new IllegalArgumentException(path + " cannot be read: " + e, e);
+        }
+        if (!lines.isEmpty() && !lines.get(0).equals(HEAD)) {
+            throw new IllegalArgumentException(
+                    path + ":1: it is damaged, or of a later release; without the file there are no bans");
+        }
+        List<BanRecord> records = new ArrayList<>();
+        for (int i = 1; i < lines.size(); i++) {
+            try {
+                records.add(BanRecord.parse(lines.get(i)));
+            } catch (IllegalArgumentException e) {
+                LOG.error("{}:{}: the line is left out: {}", path, i + 1, e.getMessage());
+            }
+        }
+        return records;
+    }
+
+    void write(Collection<BanRecord> records) throws IOException {
+        OwnerFile.write(path, (HEAD + "\n" + BanRecord.lines(records)).getBytes(UTF_8));
+    }
+}

@@ -1,0 +1,315 @@
+package org.rmqtt.ban;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.annotations.Designate;
+import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.access.Ban;
+import org.rmqtt.api.access.Bans;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.security.support.SlowChecks;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** {@code rmqtt-ban}. One thread changes the table, writes it and talks to other nodes. */
+@Component(
+        name = BanKeeper.PID,
+        service = {Bans.class, PluginFigures.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = BanConfig.class)
+public final class BanKeeper implements Gatekeeper, Bans, PluginFigures {
+    static final String PID = "org.rmqtt.ban";
+    private static final String NAME = "rmqtt-ban";
+    private static final Logger LOG = LoggerFactory.getLogger(BanKeeper.class);
+    private static final long UPKEEP_SECONDS = 2;
+    private static final int MAX_PROPOSED = 1024;
+
+    /** The rest is left to operators. */
+    private static final int MAX_BYTES_OF_RULES = BanTable.MAX_BYTES / 2;
+
+    private static final AuthDecision.Deny BANNED = new AuthDecision.Deny(ReasonCode.BANNED, "it is banned");
+
+    private final BundleContext context;
+    private final AccessControl access;
+    private final SecurityServices services;
+    private final BanFile file;
+    private final BanTable table = new BanTable();
+    private final ScheduledExecutorService thread = SlowChecks.threads(NAME, 1);
+    private final BlockingQueue<Ban> proposed = new LinkedBlockingQueue<>(MAX_PROPOSED);
+    private final LongAdder refused = new LongAdder();
+    private final LongAdder dropped = new LongAdder();
+    private volatile BanExchange exchange;
+    private volatile boolean isRead;
+    private ServiceRegistration<BrokerListener> listening;
+
+    // confined to the thread
+    private IOException unwritten;
+    private boolean isDisconnecting;
+    private boolean disconnectsAgain;
+
+    /** Reads the bans and begins to keep clients out. */
+    @Activate
+    public BanKeeper(BundleContext context, @Reference AccessControl access, Map<String, Object> properties) {
+        this.context = context;
+        this.access = access;
+        file = new BanFile(Path.of(context.getProperty("rmqtt.data.dir"), "bans"));
+        services = new SecurityServices(context, NAME, this);
+        modified(properties);
+        thread.execute(this::disconnect);
+        thread.scheduleWithFixedDelay(this::upkeep, UPKEEP_SECONDS, UPKEEP_SECONDS, TimeUnit.SECONDS);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        services.configure(() -> {
+            BanRules rules = new BanRules(new Settings(PID).as(BanConfig.class, properties), this::propose, dropped);
+            if (!isRead) {
+                file.read().forEach(record -> table.put(record, Integer.MAX_VALUE));
+                isRead = true;
+            }
+            stopListening();
+            if (rules.types().length > 0) {
+                listening = context.registerService(
+                        BrokerListener.class, rules, new Hashtable<>(Map.of(BrokerListener.TYPES, rules.types())));
+            }
+            return Integer.MAX_VALUE;
+        });
+    }
+
+    private void stopListening() {
+        if (listening != null) {
+            listening.unregister();
+            listening = null;
+        }
+    }
+
+    @Deactivate
+    void deactivate() throws InterruptedException {
+        stopListening();
+        services.close();
+        thread.shutdown();
+        if (!thread.awaitTermination(UPKEEP_SECONDS, TimeUnit.SECONDS)) {
+            LOG.warn("{} is still being written", file.path());
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void setNetwork(PeerNetwork network) {
+        exchange = new BanExchange(network, table, thread, this::takeFromPeer);
+        thread.execute(this::upkeep);
+    }
+
+    void unsetNetwork(PeerNetwork network) {
+        if (exchange.leave(network)) {
+            exchange = null;
+        }
+    }
+
+    @Override
+    public Optional<AuthDecision.Deny> bars(ClientInfo client) {
+        if (!isRead) {
+            return Optional.of((AuthDecision.Deny) AuthDecision.UNAVAILABLE);
+        }
+        if (!isBanned(client)) {
+            return Optional.empty();
+        }
+        refused.increment();
+        return Optional.of(BANNED);
+    }
+
+    private boolean isBanned(ClientInfo client) {
+        return table.bars(client, System.currentTimeMillis());
+    }
+
+    @Override
+    public List<Ban> all() {
+        return table.inForce(System.currentTimeMillis())
+                .sorted(Comparator.comparingLong(BanRecord::stamp).reversed())
+                .map(BanRecord::ban)
+                .toList();
+    }
+
+    @Override
+    public CompletionStage<Void> add(Ban ban) {
+        return CompletableFuture.completedFuture(ban).thenComposeAsync(this::byHand, thread);
+    }
+
+    @Override
+    public CompletionStage<Boolean> lift(Ban.Kind kind, String value) {
+        return CompletableFuture.completedFuture(new Ban(kind, value, 0, ""))
+                .thenComposeAsync(
+                        ended -> table.holds(ended, System.currentTimeMillis())
+                                ? byHand(ended).thenApply(done -> true)
+                                : CompletableFuture.completedFuture(false),
+                        thread);
+    }
+
+    private CompletableFuture<Void> byHand(Ban ban) {
+        if (!isRead) {
+            throw new IllegalStateException(services.trouble());
+        }
+        BanRecord record = table.next(ban, System.currentTimeMillis());
+        if (!put(record, BanTable.MAX_BYTES)) {
+            throw new IllegalStateException("there is no room for more bans");
+        }
+        CompletableFuture<Void> told = announce(List.of(record));
+        if (unwritten != null) {
+            throw new IllegalStateException("it acts, but is not on the disk of this node yet: " + unwritten);
+        }
+        return told;
+    }
+
+    /** A rule wants a ban; what comes together is written together. */
+    private void propose(Ban ban) {
+        if (proposed.offer(ban)) {
+            thread.execute(this::takeProposed);
+        } else {
+            dropped.increment();
+        }
+    }
+
+    private void takeProposed() {
+        long now = System.currentTimeMillis();
+        List<Ban> bans = new ArrayList<>();
+        proposed.drainTo(bans);
+        List<BanRecord> made = new ArrayList<>();
+        for (Ban ban : bans) {
+            BanRecord record = table.next(ban, now);
+            if (!table.holds(ban, now) && put(record, MAX_BYTES_OF_RULES)) {
+                made.add(record);
+            }
+        }
+        if (!made.isEmpty()) {
+            announce(made);
+        }
+    }
+
+    private void takeFromPeer(List<BanRecord> records) {
+        boolean changed = false;
+        for (BanRecord record : records) {
+            changed |= isRead && table.isNews(record, System.currentTimeMillis()) && put(record, BanTable.MAX_BYTES);
+        }
+        if (changed) {
+            disconnect();
+            write();
+        }
+    }
+
+    private boolean put(BanRecord record, int maxBytes) {
+        if (!table.put(record, maxBytes)) {
+            dropped.increment();
+            return false;
+        }
+        Ban ban = record.ban();
+        LOG.info(
+                "{} {} is {}{}",
+                ban.kind().word(),
+                ban.value(),
+                ban.untilMillis() == 0 ? "not banned any more" : "banned " + ban.end(),
+                ban.reason().isEmpty() ? "" : ": " + ban.reason());
+        return true;
+    }
+
+    private CompletableFuture<Void> announce(List<BanRecord> records) {
+        disconnect();
+        write();
+        BanExchange others = exchange;
+        return others == null ? CompletableFuture.completedFuture(null) : others.tell(records);
+    }
+
+    /** One pass over all connections at a time, however many bans come. */
+    private void disconnect() {
+        disconnectsAgain = isDisconnecting;
+        if (!isDisconnecting) {
+            isDisconnecting = true;
+            access.disconnect(this::isBanned, BANNED.reasonString())
+                    .thenRunAsync(
+                            () -> {
+                                isDisconnecting = false;
+                                if (disconnectsAgain) {
+                                    disconnect();
+                                }
+                            },
+                            thread);
+        }
+    }
+
+    private void write() {
+        try {
+            file.write(table.all());
+            unwritten = null;
+        } catch (IOException e) {
+            if (unwritten == null) {
+                LOG.error("{} cannot be written, which is tried again: {}", file.path(), e.toString());
+            }
+            unwritten = e;
+        }
+    }
+
+    private void upkeep() {
+        if (!isRead) {
+            return;
+        }
+        table.sweep(System.currentTimeMillis());
+        if (unwritten != null) {
+            write();
+        }
+        BanExchange others = exchange;
+        if (others != null) {
+            // a task of its own: one that fails would not be repeated
+            thread.execute(others::compare);
+        }
+    }
+
+    @Override
+    public String plugin() {
+        return NAME;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return new TreeMap<>(Map.of("bans.refused", refused.sum(), "bans.dropped", dropped.sum()));
+    }
+
+    @Override
+    public Map<String, Long> gauges() {
+        return Map.of("bans.active", table.inForce(System.currentTimeMillis()).count());
+    }
+}

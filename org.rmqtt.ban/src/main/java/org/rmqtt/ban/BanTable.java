@@ -1,0 +1,141 @@
+package org.rmqtt.ban;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.net.InetAddress;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.rmqtt.api.access.Ban;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.Network;
+
+/** The bans that a node knows. One thread changes it; {@link #bars} and {@link #inForce} are for any, and do not wait. */
+final class BanTable {
+    static final int MAX_BYTES = 32 << 20;
+    static final int BUCKETS = 128;
+
+    /** For how long a node may be away without bringing back what has been lifted meanwhile. */
+    private static final long REMEMBER_MILLIS = TimeUnit.DAYS.toMillis(90);
+
+    private final Map<Key, BanRecord> records = new ConcurrentHashMap<>();
+
+    /** How many networks there are of each number of bits. */
+    private final Map<Integer, Integer> sizes = new ConcurrentHashMap<>();
+
+    private final long[] digests = new long[BUCKETS];
+    private int bytes;
+
+    /** The value is a text, or a {@link Network}. */
+    private record Key(Ban.Kind kind, Object value) {
+        static Key of(Ban ban) {
+            return new Key(ban.kind(), ban.kind() == Ban.Kind.IPADDR ? Network.parse(ban.value()) : ban.value());
+        }
+    }
+
+    /** Whether a client is banned. */
+    boolean bars(ClientInfo client, long nowMillis) {
+        if (records.isEmpty()) {
+            return false;
+        }
+        InetAddress address = client.address();
+        for (int bits : sizes.keySet()) {
+            if (bits <= Network.bitsOf(address)
+                    && holds(new Key(Ban.Kind.IPADDR, new Network(address, bits)), nowMillis)) {
+                return true;
+            }
+        }
+        return holds(new Key(Ban.Kind.CLIENTID, client.clientId()), nowMillis)
+                || holds(new Key(Ban.Kind.USERNAME, client.username()), nowMillis);
+    }
+
+    /** Whether the value of a ban is banned already. */
+    boolean holds(Ban ban, long nowMillis) {
+        return holds(Key.of(ban), nowMillis);
+    }
+
+    private boolean holds(Key key, long nowMillis) {
+        BanRecord found = records.get(key);
+        return found != null && found.ban().untilMillis() > nowMillis;
+    }
+
+    Stream<BanRecord> inForce(long nowMillis) {
+        return records.values().stream().filter(each -> each.ban().untilMillis() > nowMillis);
+    }
+
+    Collection<BanRecord> all() {
+        return records.values();
+    }
+
+    /** The record that puts a ban in the place of what there is. */
+    BanRecord next(Ban ban, long nowMillis) {
+        BanRecord before = records.getOrDefault(Key.of(ban), new BanRecord(ban, 0, 0));
+        return new BanRecord(
+                ban,
+                Math.max(nowMillis, before.stamp() + 1),
+                Math.max(ban.untilMillis(), Math.min(before.keepMillis(), nowMillis + REMEMBER_MILLIS)));
+    }
+
+    /** Whether a record says more than what there is. */
+    boolean isNews(BanRecord record, long nowMillis) {
+        BanRecord before = records.get(Key.of(record.ban()));
+        return before == null ? record.keepMillis() > nowMillis : record.isAfter(before);
+    }
+
+    /** Takes a record, unless it is of another value and the table would have more than so many bytes. */
+    boolean put(BanRecord record, int maxBytes) {
+        Key key = Key.of(record.ban());
+        if (!records.containsKey(key) && bytes + record.bytes() > maxBytes) {
+            return false;
+        }
+        count(key, record, 1);
+        BanRecord before = records.put(key, record);
+        if (before != null) {
+            count(key, before, -1);
+        }
+        return true;
+    }
+
+    /** Forgets what need not be remembered any more. */
+    void sweep(long nowMillis) {
+        records.forEach((key, record) -> {
+            if (record.keepMillis() <= nowMillis) {
+                records.remove(key);
+                count(key, record, -1);
+            }
+        });
+    }
+
+    private void count(Key key, BanRecord record, int sign) {
+        bytes += sign * record.bytes();
+        CRC32C sum = new CRC32C();
+        sum.update(record.line().getBytes(UTF_8));
+        digests[bucket(record)] += sign * sum.getValue();
+        if (key.value instanceof Network network) {
+            sizes.merge(network.bits(), sign, (a, b) -> a + b == 0 ? null : a + b);
+        }
+    }
+
+    private static int bucket(BanRecord record) {
+        return Math.floorMod(record.ban().value().hashCode(), BUCKETS);
+    }
+
+    /** A sum for each bucket of values. */
+    long[] digests() {
+        return digests.clone();
+    }
+
+    /** The records of those buckets of which another node has other sums. */
+    List<BanRecord> differing(long[] others) {
+        return Arrays.equals(others, digests)
+                ? List.of()
+                : records.values().stream()
+                        .filter(each -> others[bucket(each)] != digests[bucket(each)])
+                        .toList();
+    }
+}

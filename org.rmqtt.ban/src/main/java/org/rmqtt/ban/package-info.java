@@ -1,0 +1,2 @@
+/** Keeps clients, users and networks out for a time, on all nodes. */
+package org.rmqtt.ban;

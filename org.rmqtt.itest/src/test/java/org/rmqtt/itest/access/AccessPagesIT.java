@@ -1,0 +1,88 @@
+package org.rmqtt.itest.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.access.Logins.ADMINISTRATIVE_ACTION;
+import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
+import static org.rmqtt.itest.access.Logins.code;
+import static org.rmqtt.itest.access.Logins.connect;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Browser;
+import org.rmqtt.itest.fixture.Peer;
+
+/** The dashboard's pages for users, rules and bans, in a real browser. */
+@EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
+class AccessPagesIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void anOperatorClosesAnOpenBroker() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                        .key("listener.tcp.wide.addr", "'0.0.0.0:0'")
+                        .key("listener.tcp.wide.allow_anonymous", "true")
+                        .plugin("rmqtt-http-api", "")
+                        .plugin("rmqtt-auth-file", "")
+                        .start();
+                Browser browser = new Browser(
+                        BrokerProcess.root().resolve("org.rmqtt.itest/target/pictures"),
+                        directory.resolve("driver.log"))) {
+            String advice = "write listener.tcp.wide.allow_anonymous = false";
+            assertThat(broker.output().lines().filter(line -> line.contains("allow_anonymous = false")))
+                    .singleElement()
+                    .asString()
+                    .contains("WARN", advice);
+            browser.open("http://127.0.0.1:" + broker.httpPort() + "/")
+                    .awaitText(advice)
+                    .picture("open");
+
+            browser.click("//nav//a[.='Users']")
+                    .type("//input[@name='username']", "a:b")
+                    .type("//input[@name='password']", "pw")
+                    .click("//button[.='Save']")
+                    .awaitText("no colon");
+            browser.type("//input[@name='username']", "<i>ada</i>")
+                    .click("//button[.='Save']")
+                    .awaitText("<i>ada</i>")
+                    .picture("users");
+            try (Peer ada = connect(broker, "pump", "<i>ada</i>", "pw")) {
+                int mark = broker.mark();
+                browser.click("//nav//a[.='Rules']")
+                        .type(
+                                "//textarea",
+                                "['allow', {clientid = 'pump'}, 'publish', ['up/%c'], {name = 'own topic'}],\n['allow', 'all', 'subscribe']")
+                        .click("//button[.='Save']")
+                        .awaitText("Saved");
+                broker.awaitLine(mark, line -> line.contains("rmqtt-acl are in force"));
+                browser.type("//input[@name='clientid']", "pump")
+                        .type("//input[@name='topic']", "up/pump")
+                        .click("//button[.='Check']")
+                        .awaitText("Allowed: rule 1 of rmqtt-acl (own topic)")
+                        .picture("rules");
+                assertThat(browser.click("//nav//a[.='Listeners']")
+                                .awaitText("tcp.wide")
+                                .text())
+                        .doesNotContain(advice);
+
+                browser.click("//nav//a[.='Bans']")
+                        .type("//input[@name='value']", "pump")
+                        .type("//input[@name='reason']", "leaks")
+                        .click("//button[.='Ban']")
+                        .awaitText("leaks")
+                        .picture("bans");
+                assertThat(ada.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
+            }
+            browser.click("//button[.='Lift']").awaitText("Nothing here.");
+            browser.click("//nav//a[.='Users']")
+                    .click("//button[.='Remove']")
+                    .click("//dialog//button[.='OK']")
+                    .awaitText("Nothing here.");
+            assertThat(code(broker.port(), Peer.of(5, "pump").credentials("<i>ada</i>", "pw")))
+                    .isEqualTo(NOT_AUTHORIZED);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package org.rmqtt.itest.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.access.Logins.BAD_CREDENTIALS;
+import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
+import static org.rmqtt.itest.access.Logins.code;
+import static org.rmqtt.itest.access.Logins.connect;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Tools;
+
+/** {@code rmqtt-auth-file} with files that the programs of others have written. */
+@EnabledIf("org.rmqtt.itest.fixture.Tools#hasPasswordTools")
+class AuthFileIT {
+    @TempDir
+    Path directory;
+
+    @Test
+    void everyKindOfHashWorksAndEditsActOnWhoIsConnected() throws Exception {
+        Path config = directory.resolve("config");
+        Tools.run(
+                config,
+                "sh",
+                "-ec",
+                """
+   secret=$(printf 'p\\303\\244ss w:rd')
+   mosquitto_passwd -c -b passwd pbkdf2 "$secret"
+   mosquitto_passwd -H sha512 -b passwd sha512 "$secret"
+   for kind in B m s 2 5 p; do htpasswd -b -$kind passwd $kind "$secret"; done
+   for kind in i d id; do echo "$kind:$(printf %s "$secret" | argon2 somesalt -$kind -p 2 -e)" >> passwd; done
+   """);
+        String secret = "päss w:rd";
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .key("plugins.default_startups", "['rmqtt-auth-file']")
+                .start()) {
+            for (String user : "pbkdf2 sha512 B m s 2 5 i d id".split(" ")) {
+                assertThat(List.of(
+                                code(broker, user, "wrong"),
+                                code(broker, user, secret),
+                                code(broker, user, secret),
+                                code(broker, user, ""),
+                                code(broker, user, null)))
+                        .as(user)
+                        .containsExactly(BAD_CREDENTIALS, 0, 0, BAD_CREDENTIALS, BAD_CREDENTIALS);
+            }
+            assertThat(List.of(code(broker, "p", secret), code(broker, "stranger", secret), code(broker, null, null)))
+                    .containsExactly(BAD_CREDENTIALS, BAD_CREDENTIALS, 0);
+            assertThat(broker.output())
+                    .contains("passwd:8: the line lets nobody in")
+                    .doesNotContain("ss w");
+
+            try (Peer removed = connect(broker, "a", "B", secret);
+                    Peer changed = connect(broker, "b", "m", secret);
+                    Peer stays = connect(broker, "c", "s", secret)) {
+                assertThat(broker.command("", "passwd", "--delete", "config/passwd", "B"))
+                        .contains("B is removed");
+                assertThat(removed.closedWith()).isEqualTo(NOT_AUTHORIZED);
+                assertThat(broker.command("new", "passwd", "config/passwd", "m"))
+                        .contains("m has a new password");
+                assertThat(changed.closedWith()).isEqualTo(NOT_AUTHORIZED);
+                assertThat(List.of(code(broker, "m", secret), code(broker, "m", "new")))
+                        .containsExactly(BAD_CREDENTIALS, 0);
+                assertThat(Tools.run(config, "htpasswd", "-v", "-b", "passwd", "m", "new"))
+                        .contains("correct");
+                Files.delete(config.resolve("passwd"));
+                broker.awaitLine(line -> line.contains("the users stay as they were"));
+                stays.ping();
+            }
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package org.rmqtt.launcher;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+
+/** {@code rmqttd passwd}: changes a password file, whether a node runs or not. The plug-in's own classes do it. */
+record PasswdRequest(Path file, String user, boolean deletes) implements Request {
+    static CommandSpec spec() {
+        CommandSpec spec = CommandSpec.create().name("passwd");
+        spec.usageMessage()
+                .description(
+                        "Adds a user to a file of rmqtt-auth-file, or gives it a new password. That is asked for, or is the first line of the standard input.");
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(Path.class)
+                .paramLabel("FILE")
+                .index("0")
+                .required(true)
+                .description("The file, such as config/passwd; it is made if it is not there.")
+                .build());
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(String.class)
+                .paramLabel("USER")
+                .index("1")
+                .required(true)
+                .description("The user name.")
+                .build());
+        spec.addOption(OptionSpec.builder("-D", "--delete")
+                .type(boolean.class)
+                .arity("0")
+                .description("Removes the user.")
+                .build());
+        CommandLineOptions.addHelp(spec);
+        return spec;
+    }
+
+    @Override
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        return new BundleClasses(List.of("org.rmqtt.auth.file-", "org.rmqtt.api-"))
+                .run(
+                        "org.rmqtt.auth.file.PasswdTool",
+                        List.of(deletes ? "delete" : "set", file.toString(), user),
+                        out,
+                        err);
+    }
+}
