@@ -2,21 +2,29 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.math.BigInteger;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The disk with one node's part of the log is full, and has room again later. */
 @Tag("soak")
 class DiskFullIT {
     private static final int SERVER_UNAVAILABLE = 0x88;
+    private static final int QUOTA_EXCEEDED = 0x97;
     private static final int MEGABYTES = 24;
-    private static final String LONG_LEVEL = "x".repeat(40_000);
+
+    /** Entries are packed, which gains nothing with this. */
+    private static final String LONG_LEVEL = new BigInteger(200_000, new Random(1)).toString(32);
 
     @TempDir
     Path directory;
@@ -38,7 +46,7 @@ class DiskFullIT {
                 .smallDisk(3, MEGABYTES)
                 .startAll();
         try (Client elsewhere = Client.clean("elsewhere", nodes.port(1));
-                Client publisher = Client.clean("publisher", nodes.port(3));
+                Peer publisher = Peer.of(5, "publisher").connect(nodes.port(3));
                 Client subscriber = Client.durable("subscriber", nodes.port(3))) {
             subscriber.subscribe("disk/#", 1);
             nodes.mark(3);
@@ -49,7 +57,8 @@ class DiskFullIT {
             }
             nodes.awaitAll(3, "the cluster is down on this node", "the log cannot be written", "No space left");
             nodes.awaitAny("node 3 is declared down", 1, 2);
-            publisher.publish("disk/full", "1", 1);
+            assertThat(publisher.publish("disk/full", 1, "cannot be kept")).isEqualTo(QUOTA_EXCEEDED);
+            publisher.publish("disk/full", 0, "1");
             assertThat(subscriber.next()).isEqualTo("disk/full=1");
             try (RawClient refused = new RawClient(nodes.port(3))) {
                 refused.patience(30_000);
@@ -70,8 +79,33 @@ class DiskFullIT {
                 assertThat(taken.subscribe("taken", 1)).isEqualTo(1);
             }
             assertThat(subscriber.stayedConnected()).isTrue();
-            assertThat(publisher.stayedConnected()).isTrue();
+            publisher.ping();
             assertThat(nodes.node(3).isAlive()).isTrue();
+        }
+    }
+
+    @Test
+    void anElectionDoesNotCostANodeWithAFullDiskItsVote() throws Exception {
+        nodes = new ClusterNodes(directory, 3)
+                .key("leader_id", "1")
+                .smallDisk(3, MEGABYTES)
+                .startAll();
+        Path vote;
+        try (Stream<Path> files = Files.walk(Path.of("/proc/" + nodes.node(3).pid() + "/root" + nodes.storage(3)))) {
+            vote = files.filter(file -> file.endsWith("raft-meta")).findFirst().orElseThrow();
+        }
+        nodes.mark(3);
+        nodes.disk(3).fill();
+        nodes.kill(1);
+        nodes.kill(2);
+        nodes.launch(1);
+        nodes.launch(2);
+        nodes.await(3, "No space left");
+        assertThat(vote).content().contains("term=");
+
+        nodes.disk(3).free();
+        try (Client taken = Client.onceTaken("taken", nodes.port(3))) {
+            assertThat(taken.subscribe("taken", 1)).isEqualTo(1);
         }
     }
 }

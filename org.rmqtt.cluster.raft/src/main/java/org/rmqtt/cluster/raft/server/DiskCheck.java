@@ -7,6 +7,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import org.rmqtt.cluster.raft.disk.Advice;
 import org.rmqtt.cluster.raft.disk.LogCheck;
 import org.rmqtt.cluster.raft.snapshot.SnapshotCheck;
 
@@ -32,6 +33,11 @@ final class DiskCheck {
                 FileLock lock = channel.tryLock()) {
             if (lock == null) {
                 throw new IOException(group + " is in use by another process");
+            }
+            Path vote = group.resolve("current/raft-meta");
+            if (Files.exists(vote) && Files.size(vote) == 0) {
+                throw new IOException(
+                        vote + " is empty, so this node does not know how it has voted; " + Advice.JOIN_ANEW);
             }
             long needed = LogCheck.run(group);
             SnapshotCheck.run(group, needed);
