@@ -9,6 +9,7 @@ import org.rmqtt.acl.rule.Rule;
 import org.rmqtt.acl.rule.Who;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
@@ -104,6 +105,7 @@ final class RuleBook {
     }
 
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
+        boolean isFilter = Topics.hasWildcard(topic);
         List<TopicRule> own = new ArrayList<>();
         for (Entry entry : candidates(client)) {
             Rule rule = entry.rule;
@@ -115,7 +117,9 @@ final class RuleBook {
                 break;
             }
             for (Rule.Topic each : rule.topics()) {
-                String filter = each.filter().filter(client, rule.allows());
+                String filter = isFilter || topic.startsWith(each.beginning())
+                        ? each.filter().filter(client, rule.allows())
+                        : null;
                 if (filter != null) {
                     own.add(entry.about(filter, each.literal()));
                 }

@@ -77,7 +77,7 @@ class RuleBookTest {
                 "['allow', {user = 'ada'}, 'publish', ['a/+']]",
                 "['deny', 'all', 'publish', ['a/#']]",
                 "['allow', {clientid = 'c', protocol = 4}]");
-        assertThat(Stream.of("a/1", "a/2", "a/2/3", "b")
+        assertThat(Stream.of("a/1", "a/2", "a", "b")
                         .map(topic -> book.authorize(client("c", "ada", "::2"), Authorizer.Action.PUBLISH, topic)
                                 .reason()))
                 .containsExactly(

@@ -32,6 +32,7 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
             "[\"allow\", \"all\"]");
 
     private static final Pattern PLACEHOLDERS = Pattern.compile("%[cu]|\\$\\{(?:username|clientid|attr\\.[^}]+)}");
+    private static final Pattern VARIABLE = Pattern.compile("/?[+#]|" + PLACEHOLDERS);
     private static final String FORM =
             "a rule is a list such as [\"allow\", { user = \"ada\" }, \"pubsub\", [\"ada/#\"]]";
 
@@ -60,8 +61,9 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
      *
      * @param filter with placeholders
      * @param literal whether it is written as {@code { eq = "…" }}
+     * @param beginning what every topic name that it matches begins with
      */
-    public record Topic(Template filter, boolean literal) {}
+    public record Topic(Template filter, boolean literal, String beginning) {}
 
     /**
      * Reads a rule as TOML has it.
@@ -135,7 +137,8 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
             if (!Topics.isValidFilter(filter)) {
                 throw new IllegalArgumentException("'" + filter + "' is no topic filter");
             }
-            topics.add(new Topic(new Template(filter, PLACEHOLDERS), !(entry instanceof String)));
+            topics.add(new Topic(
+                    new Template(filter, PLACEHOLDERS), !(entry instanceof String), VARIABLE.split(filter, 2)[0]));
         }
         return topics;
     }

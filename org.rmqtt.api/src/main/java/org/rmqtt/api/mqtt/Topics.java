@@ -1,8 +1,7 @@
 package org.rmqtt.api.mqtt;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 
 /**
  * The rules of topic names and topic filters, MQTT 5.0 section 4.7. UTF-8 well-formedness is the codec's business; these
@@ -134,19 +133,20 @@ public final class Topics {
         if (hidesDollar(wide, narrow)) {
             return false;
         }
-        String[] outer = wide.split("/", -1);
         // no topic is the empty text, so there is a further level
-        String[] inner =
-                (narrow.equals("#") || narrow.equals("/#") ? narrow.replace("#", "+/#") : narrow).split("/", -1);
-        for (int i = 0; i < outer.length; i++) {
-            if (outer[i].equals("#")) {
+        String inner = narrow.equals("#") || narrow.equals("/#") ? narrow.replace("#", "+/#") : narrow;
+        int n = 0;
+        for (int w = 0; w <= wide.length(); w = levelEnd(wide, w) + 1, n = levelEnd(inner, n) + 1) {
+            if (wide.startsWith("#", w)) {
                 return true;
             }
-            if (i == inner.length || inner[i].equals("#") || !outer[i].equals("+") && !outer[i].equals(inner[i])) {
+            if (n > inner.length()
+                    || inner.startsWith("#", n)
+                    || !wide.startsWith("+", w) && !isSameLevel(wide, w, inner, n)) {
                 return false;
             }
         }
-        return outer.length == inner.length;
+        return n > inner.length();
     }
 
     /** The filter for those topic names that both of two valid filters match; nothing if there is none. */
@@ -154,23 +154,30 @@ public final class Topics {
         if (hidesDollar(one, other) || hidesDollar(other, one)) {
             return Optional.empty();
         }
-        List<String> first = List.of(one.split("/", -1));
-        List<String> second = List.of(other.split("/", -1));
-        List<String> both = new ArrayList<>();
-        for (int i = 0; i < Math.max(first.size(), second.size()); i++) {
-            String a = i < first.size() ? first.get(i) : null;
-            String b = i < second.size() ? second.get(i) : null;
-            if ("#".equals(a) || "#".equals(b)) {
-                List<String> rest = "#".equals(a) ? second : first;
-                both.addAll(rest.subList(i, rest.size()));
+        StringJoiner both = new StringJoiner("/");
+        for (int a = 0, b = 0;
+                a <= one.length() || b <= other.length();
+                a = levelEnd(one, a) + 1, b = levelEnd(other, b) + 1) {
+            boolean isAtAnEnd = a > one.length() || b > other.length();
+            if (one.startsWith("#", a) || other.startsWith("#", b)) {
+                if (!isAtAnEnd) {
+                    both.add(one.startsWith("#", a) ? other.substring(b) : one.substring(a));
+                }
                 break;
             }
-            if (a == null || b == null || !a.equals(b) && !a.equals("+") && !b.equals("+")) {
+            boolean isAny = one.startsWith("+", a);
+            if (isAtAnEnd || !isAny && !other.startsWith("+", b) && !isSameLevel(one, a, other, b)) {
                 return Optional.empty();
             }
-            both.add(a.equals("+") ? b : a);
+            both.add(isAny ? other.substring(b, levelEnd(other, b)) : one.substring(a, levelEnd(one, a)));
         }
-        return Optional.of(String.join("/", both)).filter(filter -> !filter.isEmpty());
+        return both.length() == 0 ? Optional.empty() : Optional.of(both.toString());
+    }
+
+    private static boolean isSameLevel(String one, int start, String other, int otherStart) {
+        int length = levelEnd(one, start) - start;
+        return length == levelEnd(other, otherStart) - otherStart
+                && one.regionMatches(start, other, otherStart, length);
     }
 
     private static boolean hidesDollar(String filter, String other) {

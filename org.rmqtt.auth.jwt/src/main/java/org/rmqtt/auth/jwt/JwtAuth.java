@@ -2,6 +2,7 @@ package org.rmqtt.auth.jwt;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -46,6 +47,9 @@ public final class JwtAuth implements Authenticator, PluginFigures {
     private static final AuthDecision NO_TOKEN =
             new AuthDecision.Unknown(new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "it has no token"));
 
+    /** The attribute that tells which key has made a client a superuser. */
+    private static final String SIGNER = "rmqtt-auth-jwt.key";
+
     private final SecurityServices services;
     private final SlowChecks checks = new SlowChecks(NAME);
     private final ScheduledExecutorService thread = SlowChecks.threads(NAME + "-keys", 1);
@@ -75,6 +79,7 @@ public final class JwtAuth implements Authenticator, PluginFigures {
             if (before != null) {
                 before.ring.close();
             }
+            setup.ring.whenChanged(services::changed);
             warn(config);
             return config.priority();
         });
@@ -126,14 +131,34 @@ public final class JwtAuth implements Authenticator, PluginFigures {
 
     private AuthDecision check(Token token, ClientInfo client, Setup now) {
         List<JsonWebKey> keys = now.ring.keys();
+        if (keys.isEmpty()) {
+            return AuthDecision.UNAVAILABLE;
+        }
         try {
-            return keys.isEmpty()
-                    ? AuthDecision.UNAVAILABLE
-                    : now.rules.allow(token.claims(keys), client, System.currentTimeMillis());
+            JsonWebKey signer = token.signer(keys);
+            Map<String, Object> claims = new HashMap<>(token.claims());
+            if (claims.containsKey("superuser")) {
+                claims.put(SIGNER, thumbprint(signer));
+            }
+            return now.rules.allow(claims, client, System.currentTimeMillis());
         } catch (IllegalArgumentException e) {
             refused.increment();
             return new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "the token is refused: " + e.getMessage());
         }
+    }
+
+    private static String thumbprint(JsonWebKey key) {
+        return key.calculateBase64urlEncodedThumbprint("SHA-256");
+    }
+
+    /** A key that is withdrawn disconnects nobody, but takes back all rights that go past the rules. */
+    @Override
+    public AuthDecision review(ClientInfo client, boolean letIn) {
+        List<JsonWebKey> keys = letIn && client.superuser() && setup != null ? setup.ring.keys() : List.of();
+        boolean isWithdrawn = !keys.isEmpty()
+                && keys.stream().noneMatch(key -> thumbprint(key)
+                        .equals(client.grant().attributes().get(SIGNER)));
+        return isWithdrawn ? new AuthDecision.Allow(false, client.grant()) : Authenticator.super.review(client, letIn);
     }
 
     @Override

@@ -42,6 +42,7 @@ final class KeyRing implements AutoCloseable {
     private final ScheduledExecutorService thread;
     private final Future<?> timer;
     private volatile List<JsonWebKey> keys;
+    private volatile Runnable onChanged = () -> {};
 
     // guarded by this
     private CompletableFuture<Void> reading;
@@ -142,6 +143,11 @@ final class KeyRing implements AutoCloseable {
         return FileText.of(bytes).text();
     }
 
+    /** Sets who is told of other keys. */
+    void whenChanged(Runnable task) {
+        onChanged = task;
+    }
+
     /** Empty as long as none could be read. */
     List<JsonWebKey> keys() {
         return keys;
@@ -172,6 +178,7 @@ final class KeyRing implements AutoCloseable {
                 keys = format.apply(text(bytes));
                 content = bytes;
                 trouble = "";
+                onChanged.run();
                 LOG.info("{} has {} keys", name, keys.size());
             }
         } catch (RuntimeException e) {

@@ -42,11 +42,16 @@ final class Token {
         return keyId;
     }
 
-    /** The claims, if one of the keys has signed them; else an {@link IllegalArgumentException}. */
-    Map<String, Object> claims(List<JsonWebKey> keys) {
-        if (keys.stream().noneMatch(this::isSignedBy)) {
-            throw new IllegalArgumentException("no key that is known here has signed it");
-        }
+    /** The key that has signed it; else an {@link IllegalArgumentException}. */
+    JsonWebKey signer(List<JsonWebKey> keys) {
+        return keys.stream()
+                .filter(this::isSignedBy)
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("no key that is known here has signed it"));
+    }
+
+    /** What it says, which counts once it has a {@linkplain #signer signer}. */
+    Map<String, Object> claims() {
         try {
             return JsonUtil.parseJson(signature.getUnverifiedPayload());
         } catch (JoseException e) {

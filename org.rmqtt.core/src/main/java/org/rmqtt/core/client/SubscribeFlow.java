@@ -173,7 +173,7 @@ final class SubscribeFlow {
     private void authorized(
             Permission permission, Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
         if (permission.allowed()) {
-            session.outbound().allow(filter.filter());
+
             QoS granted = options.qos().min(policy.limits().maxQos());
             pending.wanted.add(new Command.Filter(filter, options.withQos(granted)));
             pending.places.add(place);

@@ -79,14 +79,16 @@ public final class Subscribing {
             session.context().counters().add(Counter.SUBSCRIBE_ERROR);
             return ReasonCode.QUOTA_EXCEEDED;
         }
+        session.outbound().allow(filter.filter().filter());
         session.context().news().subscribed(session.client(), filter.filter().text(), filter.options());
         return ReasonCode.granted(filter.options().qos());
     }
 
     static void removed(Session session, String filter) {
-        TopicFilter.parse(filter)
-                .ifPresent(
-                        gone -> session.context().delivery().backlog().unsubscribed(session.clientId(), session, gone));
+        TopicFilter.parse(filter).ifPresent(gone -> {
+            session.context().delivery().backlog().unsubscribed(session.clientId(), session, gone);
+            session.outbound().unsubscribed(gone.filter());
+        });
         session.context().news().unsubscribed(session.client(), filter);
     }
 

@@ -395,6 +395,13 @@ public final class Outbound {
         }
     }
 
+    /** A filter is no reason any more to send what is withheld. */
+    public void unsubscribed(String filter) {
+        if (revoked != null) {
+            revoked.forget(filter);
+        }
+    }
+
     /** Nothing is withheld. */
     public void allowAll() {
         revoked = null;

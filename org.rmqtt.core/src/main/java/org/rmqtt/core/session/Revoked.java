@@ -26,9 +26,12 @@ final class Revoked {
     void allow(String filter) {
         filters.remove(filter);
         routed.remove(filter);
-        if (filters.stream().anyMatch(revoked -> Topics.common(revoked, filter).isPresent())) {
-            allowed.add(filter);
-        }
+        allowed.add(filter);
+    }
+
+    /** The client has given a subscription up. */
+    void forget(String filter) {
+        allowed.remove(filter);
     }
 
     boolean isRouted() {

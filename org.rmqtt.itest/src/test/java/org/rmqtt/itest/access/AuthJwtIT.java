@@ -8,6 +8,7 @@ import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
 import static org.rmqtt.itest.access.Logins.UNAVAILABLE;
 import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
+import static org.rmqtt.itest.access.Logins.until;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -170,7 +171,10 @@ class AuthJwtIT {
                     .containsOnly(NOT_AUTHORIZED);
             assertThat(root.subscribe("closed", 1)).isOne();
             assertThat(silent.closedWith()).isEqualTo(EXPIRED);
+            broker.secure(PLUGIN, "hmac_secret = 'other'\ndisconnect_if_expiry = true");
+            until("its key has gone", () -> root.subscribe("closed", 1) == NOT_AUTHORIZED);
+            listed.ping();
         }
-        assertThat(login(server.token("HS256", "k", -1, ""))).isEqualTo(NOT_AUTHORIZED);
+        assertThat(login(server.token("HS256", "other", -1, ""))).isEqualTo(NOT_AUTHORIZED);
     }
 }
