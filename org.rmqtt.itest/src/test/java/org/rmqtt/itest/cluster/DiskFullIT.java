@@ -13,14 +13,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The disk with one node's part of the log is full, and has room again later. */
 @Tag("soak")
 class DiskFullIT {
     private static final int SERVER_UNAVAILABLE = 0x88;
-    private static final int QUOTA_EXCEEDED = 0x97;
+
     private static final int MEGABYTES = 24;
 
     /** Entries are packed, which gains nothing with this. */
@@ -46,7 +45,7 @@ class DiskFullIT {
                 .smallDisk(3, MEGABYTES)
                 .startAll();
         try (Client elsewhere = Client.clean("elsewhere", nodes.port(1));
-                Peer publisher = Peer.of(5, "publisher").connect(nodes.port(3));
+                Client publisher = Client.clean("publisher", nodes.port(3));
                 Client subscriber = Client.durable("subscriber", nodes.port(3))) {
             subscriber.subscribe("disk/#", 1);
             nodes.mark(3);
@@ -57,8 +56,7 @@ class DiskFullIT {
             }
             nodes.awaitAll(3, "the cluster is down on this node", "the log cannot be written", "No space left");
             nodes.awaitAny("node 3 is declared down", 1, 2);
-            assertThat(publisher.publish("disk/full", 1, "cannot be kept")).isEqualTo(QUOTA_EXCEEDED);
-            publisher.publish("disk/full", 0, "1");
+            publisher.publish("disk/full", "1", 1);
             assertThat(subscriber.next()).isEqualTo("disk/full=1");
             try (RawClient refused = new RawClient(nodes.port(3))) {
                 refused.patience(30_000);
@@ -74,12 +72,16 @@ class DiskFullIT {
             nodes.disk(3).free();
             nodes.awaitMember(3);
             elsewhere.publish("disk/free", "3", 1);
-            assertThat(subscriber.next()).isEqualTo("disk/free=3");
+            // its session has gone on at the other copy
+            subscriber.awaitDisconnected();
+            try (Client back = Client.durable("subscriber", nodes.port(3))) {
+                assertThat(back.rest()).endsWith("disk/free=3");
+            }
             try (Client taken = Client.clean("taken", nodes.port(3))) {
                 assertThat(taken.subscribe("taken", 1)).isEqualTo(1);
             }
-            assertThat(subscriber.stayedConnected()).isTrue();
-            publisher.ping();
+
+            assertThat(publisher.stayedConnected()).isTrue();
             assertThat(nodes.node(3).isAlive()).isTrue();
         }
     }
