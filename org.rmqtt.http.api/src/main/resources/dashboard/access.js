@@ -28,19 +28,20 @@ const search = (page, query) =>
     location.hash = page + "?part=" + encodeURIComponent(part);
   });
 
+// A line for each node on which a plug-in does not run.
+async function lacking(plugin, word) {
+  const rows = (await get("/plugins")).filter((row) => Array.isArray(row.plugins) && !row.plugins.some((each) => each.name === plugin && each.active));
+  return rows.map((row) => el("p", { class: "amber" }, t("node") + " " + row.node + ": " + t(word)));
+}
+
 export async function users(again, query) {
-  let rows;
-  try {
-    rows = await get("/users", { _limit: LIMIT, _like_username: query.get("part") });
-  } catch (error) {
-    if (error.status !== 409) throw error;
-    return el("p", { class: "soft" }, t("no password file"));
-  }
+  const [rows, without] = await Promise.all([get("/users", { _limit: LIMIT, _like_username: query.get("part") }), lacking("rmqtt-auth-file", "no password file")]);
   const save = ({ username, password }) => everywhere("PUT", "/users", { username, password }).then(again);
   const remove = async (name) => (await ask(t("really") + ": " + t("remove") + " " + name + "?")) && change(() => everywhere("DELETE", "/users?username=" + encodeURIComponent(name)), again);
   return el(
     "section",
     {},
+    without,
     search("users", query),
     table(["username", "hash", ""], rows.map((row) => [row.username, row.algorithm, button("remove", () => remove(row.username), "bad")])),
     more(rows),
@@ -50,8 +51,7 @@ export async function users(again, query) {
 }
 
 export async function rules() {
-  const [config, plugins] = await Promise.all([get("/acl"), get("/plugins")]);
-  const without = plugins.filter((row) => Array.isArray(row.plugins) && !row.plugins.some((each) => each.name === "rmqtt-acl" && each.active));
+  const [config, without] = await Promise.all([get("/acl"), lacking("rmqtt-acl", "no rules")]);
   const listed = (all) => table(["#", "rule"], all.map((rule, i) => [i + 1, el("code", {}, rule)]));
   const list = el("div", {}, listed(config.rules || []));
   const check = async (entered) => {
@@ -67,7 +67,7 @@ export async function rules() {
   return el(
     "section",
     {},
-    without.map((row) => el("p", { class: "amber" }, t("node") + " " + row.node + ": " + t("no rules"))),
+    without,
     el("h3", {}, t("may it")),
     form("check", [field("clientid", { required: true }), choice("action", ["publish", "subscribe"]), field("topic", { required: true }), field("username", { placeholder: t("of its session") }), field("ipaddr", { placeholder: t("of its session") })], check),
     el("h3", {}, t("first hit")),

@@ -2,11 +2,11 @@ package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -17,6 +17,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.session.storage.redis.RedisServer;
 
 /** What a node keeps in Redis is there again after a kill and after an orderly end, of the node and of Redis. */
@@ -56,19 +58,19 @@ class RedisIT extends RestartIT {
         BrokerProcess broker = broker().start();
         try (BrokerProcess first = broker) {
             subscribeAndLeave(first.port(), "absent", "load");
-            List<CompletableFuture<?>> acknowledged = new ArrayList<>();
-            try (Client publisher = Client.clean("publisher", first.port())) {
-                for (int i = 0; i < MESSAGES; i++) {
-                    acknowledged.add(publisher.send("load", "" + i, 1, false));
-                    if (i >= UNDER_WAY && i % (MESSAGES / 4) != 0) {
-                        acknowledged.get(i - UNDER_WAY).get(1, TimeUnit.MINUTES);
-                    } else if (i >= UNDER_WAY) {
+            try (Peer publisher = patient(first)) {
+                for (int i = 0; i < MESSAGES + UNDER_WAY; i++) {
+                    if (i < MESSAGES) {
+                        publisher.sendPublish(2, "load", i + 1, Props.none(), "" + i);
+                    }
+                    if (i >= UNDER_WAY && i < MESSAGES && i % (MESSAGES / 4) == 0) {
                         redis.kill();
                         redis.start();
                     }
+                    if (i >= UNDER_WAY) {
+                        publisher.awaitAck(4, i - UNDER_WAY + 1);
+                    }
                 }
-                CompletableFuture.allOf(acknowledged.toArray(CompletableFuture[]::new))
-                        .get(1, TimeUnit.MINUTES);
             }
         }
         try (BrokerProcess second = broker().start();
@@ -84,6 +86,13 @@ class RedisIT extends RestartIT {
         assertThat(broker.output()).doesNotContain("unspeakable");
     }
 
+    /** MQTT 3 waits for Redis; MQTT 5.0 would get 0x97 once the broker has noticed that it is away. */
+    private static Peer patient(BrokerProcess broker) throws IOException {
+        Peer publisher = Peer.of(4, "publisher").connect(broker.port());
+        publisher.raw().patience(60_000);
+        return publisher;
+    }
+
     private static void subscribeAndLeave(int port, String id, String filter) throws Exception {
         try (Client client = Client.durable(id, port)) {
             assertThat(client.subscribe(filter, 1)).isEqualTo(1);
@@ -96,18 +105,19 @@ class RedisIT extends RestartIT {
         try (BrokerProcess broker = broker().start()) {
             subscribeAndLeave(broker.port(), "absent", "away");
             Api api = new Api(broker);
-            try (Client publisher = Client.clean("publisher", broker.port());
+            try (Peer publisher = patient(broker);
                     Client present = Client.clean("present", broker.port())) {
                 present.subscribe("here", 1);
                 redis.kill();
-                CompletableFuture<?> acknowledged = publisher.send("away", "1", 1, false);
+                FutureTask<Integer> acknowledged = new FutureTask<>(() -> publisher.publish("away", 1, "1"));
+                new Thread(acknowledged).start();
                 api.await("/health/check", answer -> answer.text().contains("storage: Redis at 127.0.0.1:"));
                 assertThat(acknowledged).isNotDone();
 
                 redis.start();
                 acknowledged.get(1, TimeUnit.MINUTES);
                 api.await("/health/check", answer -> !answer.text().contains("storage:"));
-                publisher.publish("here", "2", 1);
+                publisher.publish("here", 1, "2");
                 assertThat(present.next()).isEqualTo("here=2");
             }
             assertThat(broker.terminate()).isZero();

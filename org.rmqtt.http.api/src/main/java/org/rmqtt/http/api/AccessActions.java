@@ -5,6 +5,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,12 @@ final class AccessActions {
 
     Users users() {
         return running(users.get(), "rmqtt-auth-file");
+    }
+
+    /** None while there is no password file. */
+    Map<String, String> allUsers() {
+        Users now = users.get();
+        return now == null ? Map.of() : now.all();
     }
 
     static <T> T running(T service, String plugin) {

@@ -110,7 +110,7 @@ final class AccessEndpoints {
 
     private CompletionStage<Reply> users(Request request) {
         String part = Objects.requireNonNullElse(request.text("_like_username"), "");
-        return Endpoints.done(Json.array(actions.users().all().entrySet().stream()
+        return Endpoints.done(Json.array(actions.allUsers().entrySet().stream()
                 .filter(user -> user.getKey().contains(part))
                 .limit(request.limit())
                 .map(user -> {

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.connection.ListenerInfo;
@@ -36,7 +37,7 @@ final class Health {
 
     /** What is looked at, by name, in order. */
     static List<String> subjects() {
-        return List.of("cluster", "listeners", "memory", "disk", "storage", "access");
+        return List.of("cluster", "listeners", "memory", "disk", "storage");
     }
 
     CompletionStage<JsonObject> check() {
@@ -67,12 +68,7 @@ final class Health {
             case "listeners" -> listeners();
             case "memory" -> memory();
             case "disk" -> disk();
-            case "access" ->
-                plugins.stream()
-                        .filter(plugin -> plugin instanceof SecurityServices
-                                && !plugin.trouble().isEmpty())
-                        .map(plugin -> "access: " + plugin.trouble())
-                        .toList();
+
             default -> storage();
         };
     }
@@ -89,10 +85,14 @@ final class Health {
         if (all.isEmpty()) {
             return List.of("listeners: none is open");
         }
-        return all.stream()
+        Stream<String> closed = all.stream()
                 .filter(listener -> !listener.trouble().isEmpty())
-                .map(listener -> "listener " + listener.name() + ": " + listener.trouble())
-                .toList();
+                .map(listener -> "listener " + listener.name() + ": " + listener.trouble());
+        Stream<String> refusing = plugins.stream()
+                .filter(plugin ->
+                        plugin instanceof SecurityServices && !plugin.trouble().isEmpty())
+                .map(plugin -> "listeners: " + plugin.trouble());
+        return Stream.concat(closed, refusing).toList();
     }
 
     private static List<String> memory() {

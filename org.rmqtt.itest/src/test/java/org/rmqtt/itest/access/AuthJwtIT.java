@@ -24,6 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
@@ -40,17 +41,20 @@ class AuthJwtIT {
     private static IdentityServer server;
 
     @BeforeAll
-    static void start() throws IOException {
+    static void start() throws Exception {
         server = new IdentityServer();
         broker = BrokerProcess.in(directory)
                 .key("log.trace_clients", "['probe']")
                 .key("log.level", "'debug'")
                 .plugin(PLUGIN, "")
+                .plugin("rmqtt-http-api", "")
                 .plugin(
                         "rmqtt-acl",
                         "rules = [['allow', {user = 'ada', password = 'a.b.c'}], ['allow', {user = 'admin'}], ['deny', 'all', 'pubsub', ['closed']], ['allow', 'all']]")
                 .start();
         assertThat(code(broker, null, null)).as("without a key").isEqualTo(UNAVAILABLE);
+        assertThat(new Api(broker).get("/health/check").text())
+                .contains("rmqtt-auth-jwt refuses clients", "there is no key");
     }
 
     @AfterAll
