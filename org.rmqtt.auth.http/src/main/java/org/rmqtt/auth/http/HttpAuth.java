@@ -35,6 +35,8 @@ import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** {@code rmqtt-auth-http}. What is under way when it stops or gets other settings is still answered; its threads end by themselves. */
 @Component(
@@ -46,6 +48,7 @@ import org.rmqtt.api.tls.KeyMaterial;
 public final class HttpAuth implements Authenticator, Authorizer, PluginFigures {
     static final String PID = "org.rmqtt.auth.http";
     private static final String NAME = "rmqtt-auth-http";
+    private static final Logger LOG = LoggerFactory.getLogger(HttpAuth.class);
     private static final String SILENT = "the service of rmqtt-auth-http gives no usable answer";
 
     private final SecurityServices services;
@@ -88,6 +91,9 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
                     form("http_acl_req", config.http__acl__req_url(), config.http__acl__req_method(), properties)
                             .map(service)
                             .orElse(null));
+            if (setup.logins == null && setup.rights == null) {
+                LOG.warn("{} asks nobody: it has neither http_auth_req.url nor http_acl_req.url", NAME);
+            }
             return config.priority();
         });
     }

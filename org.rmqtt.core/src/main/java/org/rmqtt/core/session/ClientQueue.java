@@ -126,7 +126,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
-        if (size() >= outbound.maxQueued()) {
+        if (size() - (entry.kept() == null ? 0 : outbound.unusedWindow()) >= outbound.maxQueued()) {
             if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;

@@ -102,6 +102,11 @@ public final class Outbound {
         return maxQueue;
     }
 
+    /** How many could be under way now, and so wait only until they are kept. */
+    int unusedWindow() {
+        return connection != null && tokens == null && mayWrite(QoS.AT_LEAST_ONCE) ? quota : 0;
+    }
+
     int inflight() {
         return window.size();
     }

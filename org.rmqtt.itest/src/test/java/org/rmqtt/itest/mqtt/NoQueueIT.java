@@ -1,0 +1,32 @@
+package org.rmqtt.itest.mqtt;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
+
+/** What only waits until it is stored does not count against {@code max_mqueue_len}. */
+class NoQueueIT {
+    @Test
+    void aConnectedPersistentClientGetsWhatItsWindowTakes(@TempDir Path directory) throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                        .key("listener.tcp.external.max_mqueue_len", "0")
+                        .start();
+                Peer reader = Peer.of(5, "reader").resume().connect(broker.port())) {
+            reader.subscribe("t", 2);
+            try (Peer writer = Peer.of(5, "writer").will("t", "will", 1, false).connect(broker.port())) {
+                for (int i = 1; i <= 5; i++) {
+                    writer.sendPublish(4, "t", i, Props.none(), "m" + i);
+                }
+                for (int i = 1; i <= 5; i++) {
+                    assertThat(reader.take().text()).isEqualTo("m" + i);
+                }
+            }
+            assertThat(reader.take().text()).isEqualTo("will");
+        }
+    }
+}
