@@ -141,6 +141,12 @@ public final class RoutingTable implements StateObserver {
         }
     }
 
+    /** From now on a copy leaves out what the primary before sends, and must not acknowledge that with the index before. */
+    @Override
+    public void termEnds() {
+        startMoving();
+    }
+
     private void startMoving() {
         if (!moving) {
             moving = true;

@@ -88,6 +88,9 @@ final class InboxRules {
 
     private void place(ClientRecord client, InboxPlace place) {
         if (!place.equals(client.inbox)) {
+            if (client.inbox != null && client.inbox.term() != place.term()) {
+                data.observer().termEnds();
+            }
             data.place(client, place);
             data.observer().placed(client);
         }

@@ -81,4 +81,7 @@ public interface StateObserver {
 
     /** An obligation is done or no longer owed. */
     default void settled(Obligation obligation) {}
+
+    /** An inbox is about to get another primary; other threads can see that in its client's record before {@link #moved} is told. */
+    default void termEnds() {}
 }

@@ -113,6 +113,13 @@ public final class StateObservers implements StateObserver {
     }
 
     @Override
+    public void termEnds() {
+        for (StateObserver observer : all) {
+            observer.termEnds();
+        }
+    }
+
+    @Override
     public void placed(ClientRecord client) {
         for (StateObserver observer : all) {
             observer.placed(client);

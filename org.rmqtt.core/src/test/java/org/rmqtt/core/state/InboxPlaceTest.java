@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,6 +78,22 @@ class InboxPlaceTest {
         InboxPlace place = claim(1, true);
         assertThat(place.copies()).hasSize(2).doesNotHaveDuplicates().contains(1L);
         assertThat(List.of(place.id(), place.term(), place.configuration())).containsOnly(index);
+    }
+
+    @Test
+    void theEndOfATermIsToldBeforeAnybodyCanSeeTheNextOne() {
+        InboxPlace first = claim(1, true);
+        List<Long> seen = new ArrayList<>();
+        state.observe(new StateObservers(List.of(new StateObserver() {
+            @Override
+            public void termEnds() {
+                seen.add(place().term());
+            }
+        })));
+        claim(1, false);
+        InboxPlace second = claim(2, false);
+        apply(new Command.NodeDown(node(2), 1));
+        assertThat(seen).containsExactly(first.term(), second.term());
     }
 
     @Test
