@@ -33,6 +33,12 @@
     <module>org.rmqtt.auth.http</module>
     <module>org.rmqtt.auth.jwt</module>
     <module>org.rmqtt.ban</module>
+    <module>org.rmqtt.bridge</module>
+    <module>org.rmqtt.bridge.mqtt</module>
+    <module>org.rmqtt.bridge.kafka</module>
+    <module>org.rmqtt.bridge.nats</module>
+    <module>org.rmqtt.bridge.reductstore</module>
+    <module>org.rmqtt.bridge.pulsar</module>
     <module>org.rmqtt.session.storage</module>
     <module>org.rmqtt.session.storage.redis</module>
     <module>org.rmqtt.message.storage</module>

@@ -74,6 +74,10 @@
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
     <jedis.version>8.0.2</jedis.version>
     <jose4j.version>0.9.7</jose4j.version>
+    <kafka.version>4.4.0</kafka.version>
+    <jnats.version>2.26.2</jnats.version>
+    <jspecify.version>1.0.0</jspecify.version>
+    <pulsar.version>4.2.4</pulsar.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>

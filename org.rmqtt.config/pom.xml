@@ -23,6 +23,7 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype</artifactId><version>1.4.1</version></dependency>
     <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.acl</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -16,6 +16,11 @@
     <!-- what is tested, so that it is built before -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>run</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.plugin.template</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.pulsar</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka-clients</artifactId><version>${kafka.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>io.nats</groupId><artifactId>jnats</artifactId><version>${jnats.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.jspecify</groupId><artifactId>jspecify</artifactId><version>${jspecify.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client</artifactId><version>${pulsar.version}</version><scope>test</scope><exclusions><exclusion><groupId>org.bouncycastle</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage.redis</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -34,6 +34,11 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.auth.http</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.auth.jwt</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.ban</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.mqtt</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.kafka</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.nats</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.reductstore</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.http.api</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>io.micrometer</groupId><artifactId>*</artifactId></exclusion><exclusion><groupId>io.prometheus</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>org.roaringbitmap</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage.redis</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>redis.clients</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>

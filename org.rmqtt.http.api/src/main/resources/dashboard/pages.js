@@ -1,6 +1,7 @@
 // The pages; each gives an element, and may name seconds after which it is drawn anew.
 import { bans, openDoors, rules, users } from "/dashboard/access.js";
 import { call, everywhere, get } from "/dashboard/api.js";
+import { bridges } from "/dashboard/bridges.js";
 import { chart, rates } from "/dashboard/charts.js";
 import { ask, button, change, el, table } from "/dashboard/dom.js";
 import { t } from "/dashboard/words.js";
@@ -285,4 +286,4 @@ async function listeners() {
 }
 listeners.seconds = 5;
 
-export const pages = { overview, clients, client, subscriptions, topics, retained, users, rules, bans, cluster, plugins, listeners };
+export const pages = { overview, clients, client, subscriptions, topics, retained, users, rules, bans, bridges, cluster, plugins, listeners };

@@ -57,7 +57,7 @@ final class BanRules implements BrokerListener {
     @Override
     public void onEvent(BrokerEvent event) {
         ClientInfo client = ((BrokerEvent.OfClient) event).client();
-        if (exempt.stream().anyMatch(network -> network.contains(client.address()))) {
+        if (client.connection().isInner() || exempt.stream().anyMatch(network -> network.contains(client.address()))) {
             return;
         }
         if (event instanceof BrokerEvent.ClientConnected) {

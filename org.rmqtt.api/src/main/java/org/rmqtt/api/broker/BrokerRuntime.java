@@ -5,8 +5,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -24,6 +28,27 @@ public interface BrokerRuntime {
      * @return completes with whether anybody subscribes to it, once it is on its way to all of them in order
      */
     CompletionStage<Boolean> publish(Message message);
+
+    /**
+     * Opens a way to publish with acknowledgements and back-pressure.
+     *
+     * @param name what operators see among the clients; begin it with the name of the plug-in
+     */
+    Publisher publisher(String name);
+
+    /**
+     * Opens a feed. One that is opened while the node starts is subscribed before the listeners open.
+     *
+     * @param reader called on a loop, one call at a time; it must not block
+     * @throws IllegalStateException if a feed of that name is open on this node
+     */
+    Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader);
+
+    /**
+     * The feeds whose names begin so, and which no node has open, take no more messages. What they have waits for a reader
+     * until it is too old.
+     */
+    void retireFeeds(String prefix);
 
     /**
      * Sessions of this node for which a test holds, in no order.

@@ -12,6 +12,12 @@ public interface PluginRegistry {
     /** The manifest header that makes a bundle a plug-in. */
     String HEADER = "RMQTT-Plugin";
 
+    /**
+     * A bundle may name several plug-ins in its header, with commas. While one of them is started there is a Condition whose
+     * id is this and its name, for its components to wait for.
+     */
+    String CONDITION = "rmqtt.plugin.";
+
     /** All plug-ins that are installed or were asked for, by name. */
     List<PluginView> plugins();
 

@@ -1,5 +1,7 @@
 package org.rmqtt.api.config;
 
+import java.util.Arrays;
+import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Knows what the keys of configuration files take, so that a value is checked before it is set. Thread-safe. */
@@ -17,8 +19,16 @@ public interface KeyCatalog {
                 || key.endsWith("secret")
                 || key.endsWith("headers")
                 || key.contains("headers.")
+                || key.matches(
+                        "bridges\\..*\\.(auth\\.(data|jwt|jwt_seed|nkey)|sasl\\.jaas\\.config|ssl\\.key\\.pem|ssl\\.keystore\\.key)")
                 || key.endsWith("redis.url")
                 || key.endsWith("redis-cluster.urls");
+    }
+
+    /** The same for one value: the address of a server may have credentials. */
+    static boolean isSecret(String key, Object value) {
+        String text = value instanceof Object[] list ? Arrays.toString(list) : String.valueOf(value);
+        return isSecret(key) || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@");
     }
 
     /**
@@ -31,6 +41,13 @@ public interface KeyCatalog {
      *     message names the key, the value and what is allowed
      */
     Object convert(String plugin, String key, Object value);
+
+    /**
+     * Checks that all values of a plug-in fit together.
+     *
+     * @throws IllegalArgumentException if they do not; the message says why
+     */
+    default void check(String plugin, Map<String, ?> properties) {}
 
     /** A value as it may be shown: a rule may have a password. */
     static String masked(String entry) {

@@ -19,6 +19,9 @@ public record ConnectionInfo(
         ClientCertificate certificate,
         ConnectionPolicy policy) {
 
+    /** The listener of the feeds and publishers of plug-ins, which have no socket. */
+    public static final String INNER = "inner";
+
     /** Only the certificate may be null. */
     public ConnectionInfo {
         Objects.requireNonNull(listener, "listener");
@@ -32,5 +35,10 @@ public record ConnectionInfo(
         return remote.getAddress() == null
                 ? remote.getHostString() + ":" + remote.getPort()
                 : remote.getAddress().getHostAddress() + ":" + remote.getPort();
+    }
+
+    /** Whether it is a plug-in that is connected. */
+    public boolean isInner() {
+        return listener.equals(INNER);
     }
 }

@@ -6,7 +6,8 @@
  * imports {@code [1.0,1.1)}.
  */
 @Export
-@Version("1.1.0")
+// not 1.2, which transports of others would not resolve against
+@Version("1.1.1")
 package org.rmqtt.api.connection;
 
 import org.osgi.annotation.bundle.Export;

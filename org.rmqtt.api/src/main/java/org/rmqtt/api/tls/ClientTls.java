@@ -5,9 +5,14 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
 
 /** TLS towards a server. */
 public final class ClientTls {
@@ -21,11 +26,28 @@ public final class ClientTls {
      * @throws IllegalArgumentException if that cannot be used; the message says why
      */
     public static SSLContext context(Path authorities, KeyMaterial own) {
+        return context(authorities, false, own);
+    }
+
+    /** The same, but the certificates of the JDK are trusted, too, and the name of the server is always checked. */
+    public static SSLContext contextWithPublicRoots(Path authorities, KeyMaterial own) {
+        return context(authorities, true, own);
+    }
+
+    private static List<X509Certificate> publicRoots() throws GeneralSecurityException {
+        TrustManagerFactory usual = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+        usual.init((KeyStore) null);
+        return List.of(((X509TrustManager) usual.getTrustManagers()[0]).getAcceptedIssuers());
+    }
+
+    private static SSLContext context(Path authorities, boolean withPublic, KeyMaterial own) {
         try {
             KeyStore trusted = null;
             if (authorities != null) {
                 trusted = emptyStore();
-                for (X509Certificate each : KeyMaterial.authorities(authorities)) {
+                List<X509Certificate> all = new ArrayList<>(KeyMaterial.authorities(authorities));
+                all.addAll(withPublic ? publicRoots() : List.of());
+                for (X509Certificate each : all) {
                     trusted.setCertificateEntry("authority " + trusted.size(), each);
                 }
             }
@@ -38,7 +60,14 @@ public final class ClientTls {
             KeyManagerFactory keys = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             keys.init(shown, new char[0]);
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+            context.init(
+                    keys.getKeyManagers(),
+                    withPublic
+                            ? new TrustManager[] {
+                                new NamedServerTrust((X509ExtendedTrustManager) trust.getTrustManagers()[0])
+                            }
+                            : trust.getTrustManagers(),
+                    null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new IllegalArgumentException("the certificates cannot be used: " + e.getMessage(), e);

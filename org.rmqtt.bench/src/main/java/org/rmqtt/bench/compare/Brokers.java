@@ -13,6 +13,8 @@ import java.util.stream.IntStream;
 /** The brokers that are compared, each with a configuration that drops nothing. */
 final class Brokers {
     private static final int FIRST_PORT = 21_883;
+    /** The HTTP port of a broker of ours is so much higher than that for MQTT. */
+    static final int HTTP_PORTS = 100;
 
     private final Path home;
     private final Path folder;
@@ -41,6 +43,9 @@ final class Brokers {
                 case "rmqtt" -> brokers.add(rmqtt(name, port, Map.of()));
                 case "rmqtt-ram" ->
                     brokers.add(rmqtt(name, port, Map.of("rmqtt-session-storage", "storage.type = \"ram\"\n")));
+                case "rmqtt-bridge" ->
+                    brokers.add(
+                            rmqtt(name, port, Map.of("rmqtt-bridge-egress-mqtt", "", "rmqtt-bridge-egress-kafka", "")));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "mosquitto", "mosquitto-disk" ->
                     addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(name, port));
@@ -78,9 +83,15 @@ final class Brokers {
                 listener.tcp.external.max_mqueue_len = 100_000
                 listener.tcp.external.message_expiry_interval = "0"
                 listener.tcp.external.max_packet_size = "16MB"
-                http.laddr = "127.0.0.1:0"
+                http.laddr = "127.0.0.1:%d"
+                plugins.default_startups = %s
                 """
-                        .formatted(port));
+                        .formatted(
+                                port,
+                                port + HTTP_PORTS,
+                                plugins.keySet().stream()
+                                        .map(plugin -> '"' + plugin + '"')
+                                        .toList()));
         List<String> command = List.of(
                 home.resolve("run/rmqttd").toString(),
                 "-f",

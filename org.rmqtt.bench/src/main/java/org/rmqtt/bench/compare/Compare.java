@@ -26,7 +26,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--peers",
             split = ",",
-            defaultValue = "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,mosquitto-disk,hivemq-disk",
+            defaultValue =
+                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-bridge,mosquitto-disk,hivemq-disk",
             description = "Brokers: ${DEFAULT-VALUE}")
     private List<String> peers;
 

@@ -38,6 +38,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int CONNECT_SECONDS = 10;
     private static final List<String> ALL = List.of("rmqtt", "mosquitto", "hivemq", "mica", "relay");
     private static final List<String> REAL = ALL.subList(0, 4);
+    private static final List<String> BRIDGING = List.of("rmqtt-bridge");
     private static final List<String> RULED = List.of("rmqtt", "rmqtt-acl");
     private static final List<String> KEEPING = List.of("rmqtt", "rmqtt-ram", "hivemq-disk");
 
@@ -70,6 +71,9 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                                 true,
                                 List.of("rmqtt", "mosquitto-disk", "hivemq-disk"),
                                 DurableWorkloads::crash),
+                        new Workload("bridge-mqtt", false, BRIDGING, BridgeWorkloads::mqtt),
+                        new Workload("bridge-kafka", false, BRIDGING, BridgeWorkloads::kafka),
+                        new Workload("bridge-dead", false, BRIDGING, BridgeWorkloads::dead),
                         new Workload(
                                 "start",
                                 true,
@@ -109,7 +113,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     /** What differs from one load to the other; the rest is said when it runs. */
-    private record Plan(Shape shape, int connections, int qos, int payload, int window, int rate) {
+    record Plan(Shape shape, int connections, int qos, int payload, int window, int rate) {
         LoadRun.Result on(Broker.Running broker, int warmUp, int seconds) throws IOException {
             int port = broker.broker().port();
             List<Long> pids = List.of(broker.pid());

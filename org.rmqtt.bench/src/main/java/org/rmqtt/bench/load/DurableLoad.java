@@ -10,6 +10,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -148,6 +149,36 @@ public final class DurableLoad implements LoadEvents, AutoCloseable {
         double figure = (sent - before) / (cpuSeconds() - cpuBefore);
         close(publishers);
         return figure;
+    }
+
+    /** Publishes so many messages a second, or fewer if a second's worth is not acknowledged; gives how many it were. */
+    public double offer(int publisherCount, int rate, int seconds) throws IOException {
+        List<LoadConnection> publishers = connectPublishers(publisherCount);
+        long before = sent;
+        long start = System.nanoTime();
+        for (long nanos = 0; nanos < seconds * SECOND; nanos = System.nanoTime() - start) {
+            while (sent - before < nanos * rate / SECOND && sent - acknowledged < rate) {
+                send(publishers.get((int) (sent % publisherCount)));
+            }
+            for (LoadConnection publisher : publishers) {
+                publisher.flush();
+            }
+            LoadConnection.turn(selector, 0);
+            LockSupport.parkNanos(SECOND / 1000);
+        }
+        await(() -> acknowledged == sent);
+        close(publishers);
+        return (double) (sent - before) / seconds;
+    }
+
+    /** What matches all its topics. */
+    public String filter() {
+        return run + "/#";
+    }
+
+    /** How many messages the broker has acknowledged. */
+    public long acknowledgements() {
+        return acknowledged;
     }
 
     private void send(LoadConnection publisher) {

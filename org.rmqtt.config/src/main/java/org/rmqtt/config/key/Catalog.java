@@ -268,6 +268,8 @@ public final class Catalog {
 
     /** The keys of a plug-in whose file is known here, or null. */
     public static Section plugin(String name) {
-        return PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.get(name));
+        return name.equals(BridgeKeys.ORIGIN)
+                ? BridgeKeys.OF_ORIGIN
+                : PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.get(name));
     }
 }

@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.bridge.settings.Schema;
 import org.rmqtt.config.key.AclRules;
+import org.rmqtt.config.key.BridgeKeys;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
@@ -38,6 +40,8 @@ public final class Loader {
 
     /** Those with an address, a wrong one too. */
     private final Set<String> addressed = new HashSet<>();
+    /** Where the keys of each plug-in with bridges stand. */
+    private final Map<String, Map<String, Where>> bridges = new LinkedHashMap<>();
 
     private Loader(Sources sources) {
         this.sources = sources;
@@ -50,6 +54,7 @@ public final class Loader {
         loader.files();
         loader.environment();
         loader.commandLine();
+        loader.bridges();
         loader.listeners();
         loader.http();
         loader.log();
@@ -189,6 +194,9 @@ public final class Loader {
             return;
         }
         Where where = places.apply(path);
+        if (bridges.containsKey(plugin) || BridgeKeys.has(plugin)) {
+            bridges.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
+        }
         Section known = Catalog.plugin(plugin);
         if (known == null) {
             put(KeyCatalog.pid(plugin), path, plain(raw), source);
@@ -208,6 +216,37 @@ public final class Loader {
     }
 
     // ---- environment and command line
+
+    /** The file of a plug-in that is not to start keeps no broker from starting. */
+    private void bridges() {
+        List<String> started = List.of((String[])
+                values.get("org.rmqtt.plugins").get("default_startups").value());
+        started.stream()
+                .filter(BridgeKeys::has)
+                .forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
+        bridges.forEach((plugin, places) -> {
+            Map<String, Object> properties = new LinkedHashMap<>();
+            values.get(KeyCatalog.pid(plugin)).forEach((path, value) -> properties.put(path, value.value()));
+            for (Schema.Finding found : BridgeKeys.findings(plugin, properties)) {
+                // a table stands where its first key does
+                Where where = places.get(
+                        places.containsKey(found.path())
+                                ? found.path()
+                                : places.keySet().stream()
+                                        .filter(path -> path.startsWith(found.path() + "."))
+                                        .findFirst()
+                                        .orElseThrow());
+                if (found.kind() != Schema.Kind.UNUSED || started.contains(plugin)) {
+                    findings.add(
+                            found.kind() == Schema.Kind.WRONG && started.contains(plugin)
+                                    ? Severity.ERROR
+                                    : Severity.WARNING,
+                            where,
+                            found.text());
+                }
+            }
+        });
+    }
 
     private void environment() {
         findings.nextSource();

@@ -1,9 +1,12 @@
 package org.rmqtt.config.sync;
 
 import java.util.List;
+import java.util.Map;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.bridge.settings.Schemas;
 import org.rmqtt.config.key.AclRules;
+import org.rmqtt.config.key.BridgeKeys;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.Nearest;
@@ -14,6 +17,14 @@ import org.rmqtt.config.key.Section;
 public final class PluginKeys implements KeyCatalog {
     @Override
     public Object convert(String plugin, String name, Object value) {
+        if (BridgeKeys.has(plugin)) {
+            BridgeKeys.findings(plugin, Map.of(name, value)).stream()
+                    .filter(found -> found.path().equals(name))
+                    .findFirst()
+                    .ifPresent(found -> {
+                        throw new IllegalArgumentException(found.text());
+                    });
+        }
         Section section = Catalog.plugin(plugin);
         if (section == null) {
             return value instanceof List<?> list
@@ -38,6 +49,13 @@ public final class PluginKeys implements KeyCatalog {
             return key.type().convert(value);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(name + " = " + value + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void check(String plugin, Map<String, ?> properties) {
+        if (BridgeKeys.has(plugin)) {
+            Schemas.of(plugin).read(properties).usable();
         }
     }
 }

@@ -47,7 +47,7 @@ final class WriteBack {
                 continue;
             }
             String path = place.get().path();
-            if (KeyCatalog.isSecret(path)) {
+            if (KeyCatalog.isSecret(path, change.getValue())) {
                 LOG.warn("{} was changed until the next start only: secrets are not written to files", path);
             } else if (!isTaken(place.get(), change.getValue())) {
                 LOG.error("{} = {} is wrong and does not go into a file", path, text(change.getValue()));

@@ -19,7 +19,9 @@ final class TomlScan {
     private final String text;
     private final char[] plain;
     private final List<Entry> entries = new ArrayList<>();
-    private final List<String> arrayTables = new ArrayList<>();
+    /** The number of the last table of each list of tables, by its path. */
+    private final Map<String, Integer> arrayTables = new HashMap<>();
+
     private final Map<String, Integer> innerLists = new HashMap<>();
     private int pos;
     private int line = 1;
@@ -95,12 +97,16 @@ final class TomlScan {
         while (text.startsWith("]", pos)) {
             pos++;
         }
-        if (!array) {
-            return name + ".";
+        StringBuilder path = new StringBuilder();
+        String[] steps = name.split("\\.", -1);
+        for (int i = 0; i < steps.length; i++) {
+            String list = path.append(steps[i]).toString();
+            Integer number = array && i == steps.length - 1
+                    ? arrayTables.merge(list, 0, (last, first) -> last + 1)
+                    : arrayTables.get(list);
+            path.append(number == null ? "." : "." + number + ".");
         }
-        long number = arrayTables.stream().filter(name::equals).count();
-        arrayTables.add(name);
-        return name + "." + number + ".";
+        return path.toString();
     }
 
     private void keyValue(String table, boolean inline) {

@@ -27,6 +27,7 @@ import org.rmqtt.core.delivery.Deliveries;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.event.Events;
+import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptClients;
@@ -81,6 +82,7 @@ final class Broker implements AutoCloseable {
     private final KeptClients keptClients;
     private final KeptRetained keptRetained;
     private final Keeper keeper;
+    private final Feeds feeds;
     private volatile boolean closed;
 
     Broker(long nodeId, SessionLoops sessionLoops) {
@@ -126,9 +128,13 @@ final class Broker implements AutoCloseable {
         cluster.startAlone();
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(hooks, counters, connections, this::subscriptionsOf));
+        feeds = new Feeds(nodeId, loops, gate, cluster);
         keptRetained = new KeptRetained(retained);
         KeptInboxes inboxes = new KeptInboxes(deliveries, loops, registry, keptClients::sessionOf);
-        keptClients.whenMoved(inboxes::moved);
+        keptClients.whenMoved(() -> {
+            inboxes.moved();
+            feeds.poke();
+        });
         keeper = new Keeper(List.of(
                 keptClients,
                 new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),
@@ -250,6 +256,10 @@ final class Broker implements AutoCloseable {
     /** What this node keeps over its restart. */
     Keeper keeper() {
         return keeper;
+    }
+
+    Feeds feeds() {
+        return feeds;
     }
 
     MemoryBudget memory() {

@@ -23,6 +23,7 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterSettings;
+import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.peer.PeerSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -72,6 +73,7 @@ public final class ClusterComponent {
     }
 
     private final Cluster cluster;
+    private final Feeds feeds;
     private final BundleContext context;
     private final SynchronousBundleListener ending = this::onBundle;
 
@@ -79,6 +81,7 @@ public final class ClusterComponent {
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context, Map<String, Object> properties) {
         this.cluster = holder.broker().cluster();
+        this.feeds = holder.broker().feeds();
         this.context = context;
         modified(properties);
         context.addBundleListener(ending);
@@ -153,6 +156,10 @@ public final class ClusterComponent {
 
     /** The log works until this returns. */
     void unsetLog(CommandLog log) {
-        cluster.unsetLog(log, context.getBundle(0).getState() == Bundle.STOPPING);
+        if (context.getBundle(0).getState() == Bundle.STOPPING) {
+            cluster.unsetLog(log, true);
+        } else {
+            feeds.leave(() -> cluster.unsetLog(log, false));
+        }
     }
 }

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClientView;
@@ -14,6 +15,9 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.StreamView;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -52,6 +56,21 @@ final class NodeRuntime implements BrokerRuntime {
             done.complete(broker.route(message));
         });
         return done;
+    }
+
+    @Override
+    public Publisher publisher(String name) {
+        return broker.feeds().publisher(name);
+    }
+
+    @Override
+    public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return broker.feeds().feed(settings, reader);
+    }
+
+    @Override
+    public void retireFeeds(String prefix) {
+        broker.feeds().retire(prefix);
     }
 
     @Override

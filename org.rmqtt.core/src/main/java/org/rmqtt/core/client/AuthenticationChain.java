@@ -45,6 +45,9 @@ final class AuthenticationChain {
 
     /** Why a gatekeeper keeps a client out, or null. */
     static Refusal barred(Hooks hooks, ClientInfo client) {
+        if (client.connection().isInner()) {
+            return null;
+        }
         for (Ranked.Named<Gatekeeper> each : hooks.gatekeepers().all()) {
             try {
                 Optional<AuthDecision.Deny> deny = each.service().bars(client);

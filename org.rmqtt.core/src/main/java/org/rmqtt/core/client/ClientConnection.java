@@ -127,6 +127,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return origin;
     }
 
+    PublishFlow publishes() {
+        return publishes;
+    }
+
     boolean isV5() {
         return client != null && client.version().isV5();
     }

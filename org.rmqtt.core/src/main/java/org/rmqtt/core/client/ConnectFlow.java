@@ -21,6 +21,7 @@ import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.InnerIds;
 import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
@@ -101,6 +102,8 @@ final class ConnectFlow {
         Refusal refusal = check.refusal();
         if (contexts.limits().isShuttingDown()) {
             refusal = SHUTTING_DOWN;
+        } else if (InnerIds.isReserved(clientId) && !connection.info().isInner()) {
+            refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "such client ids are the broker's own");
         } else if (refusal == null
                 && first.version().isV5()
                 && first.will() != null
@@ -119,6 +122,10 @@ final class ConnectFlow {
     }
 
     private void authenticate() {
+        if (connection.info().isInner()) {
+            authenticated(new AuthenticationChain.Outcome(new AuthDecision.Allow(true, Grant.NONE), "the broker", 0));
+            return;
+        }
         client.context().counters().add(Counter.AUTHENTICATE);
         String method = connect.properties().string(Property.AUTHENTICATION_METHOD);
         if (method != null) {
@@ -209,7 +216,7 @@ final class ConnectFlow {
             refuse(LEFT_BEHIND);
             return;
         }
-        int max = contexts.limits().maxSessions();
+        int max = connection.info().isInner() ? 0 : contexts.limits().maxSessions();
         if (max > 0 && services.registry().size() >= max && services.registry().get(info.clientId()) == null) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node holds as many sessions as it may: " + max));
             return;

@@ -125,7 +125,7 @@ public final class NodeAccess implements AccessControl {
     @Override
     public CompletionStage<Void> disconnect(Predicate<ClientInfo> wanted, String why) {
         return forEach(client -> {
-            if (client.isOpen() && wanted.test(client.client())) {
+            if (client.isOpen() && !client.connection().info().isInner() && wanted.test(client.client())) {
                 client.expel(ReasonCode.ADMINISTRATIVE_ACTION, why);
             }
         });

@@ -126,6 +126,15 @@ final class PublishFlow {
         receive(message(packet, number), packet.packetId());
     }
 
+    /** A message of a plug-in, which is answered with PUBACK whatever its QoS. */
+    void onInner(Message message, int packetId, long delaySeconds) {
+        intercept(new Incoming(
+                message.withNumber(context.delivery().nextNumber()),
+                QoS.AT_LEAST_ONCE,
+                packetId,
+                delaySeconds > 0 ? delaySeconds : NOW));
+    }
+
     private long nextInRow() {
         row++;
         if ((row & (1 << MessageNumbers.ROW_BITS) - 1) == 0) {

@@ -109,6 +109,9 @@ final class SubscribeFlow {
     }
 
     private String rewrite(String filter) {
+        if (connection.info().isInner()) {
+            return filter;
+        }
         String current = filter;
         for (Ranked.Named<FilterInterceptor> interceptor :
                 context.services().hooks().filterInterceptors().all()) {

@@ -105,7 +105,7 @@ public final class Subscribing {
         boolean getsRetained = (handling == 0 || handling == 1 && grant == Reply.Grant.NEW)
                 && !filter.filter().isShared();
         Runnable retained = getsRetained ? () -> replayRetained(session, filter) : null;
-        if (session.context().delivery().backlog().isOn()) {
+        if (session.context().delivery().backlog().isOn() && session.outbound().feed() == null) {
             session.earlier().ask(filter.filter(), filter.options(), grant == Reply.Grant.NEW, index, retained);
         } else if (getsRetained) {
             replayRetained(session, filter);

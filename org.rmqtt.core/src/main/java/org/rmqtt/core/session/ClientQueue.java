@@ -43,6 +43,8 @@ final class ClientQueue implements Iterable<Queued> {
         WaitingLine late;
         Reading reading;
         final Portion portion = new Portion();
+        /** Of those that have been left to the journal; what it had from the start is not known, and does not count. */
+        long bytes;
 
         /** What comes next when something has been read. */
         Runnable whenRead;
@@ -102,6 +104,11 @@ final class ClientQueue implements Iterable<Queued> {
 
     int size() {
         return near.size() + (far == null ? 0 : far.unread() + far.late.size());
+    }
+
+    /** Of topics and payloads. */
+    long bytes() {
+        return near.bytes() + (far == null ? 0 : far.bytes + far.late.bytes());
     }
 
     /** The oldest message, which stays; null if there is none, or if it is to be read first. */
@@ -171,6 +178,9 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     private void dropOldest() {
+        if (outbound.feed() != null) {
+            outbound.feed().pushedOut();
+        }
         if (peek() != null) {
             outbound.drop(near.take(), DropReason.QUEUE_FULL);
         } else if (far.reading != null && far.reading.dropped < far.reading.count) {
@@ -178,8 +188,9 @@ final class ClientQueue implements Iterable<Queued> {
         } else if (far.reading == null && outbound.asksForDropped() && read()) {
             far.reading.dropped++;
         } else {
+            far.bytes -= far.bytes / far.unread();
             far.shelf.drop(1, journal());
-            outbound.session().context().news().droppedUnread(DropReason.QUEUE_FULL, 1);
+            outbound.droppedUnread(1);
         }
     }
 
@@ -251,6 +262,8 @@ final class ClientQueue implements Iterable<Queued> {
         }
         if (isLost) {
             outbound.dropForMemory(entry);
+        } else {
+            far.bytes += FeedQueue.bytesOf(entry.message());
         }
         return true;
     }
@@ -298,6 +311,7 @@ final class ClientQueue implements Iterable<Queued> {
         int dropped = reading.dropped;
         for (Kept entry : entries) {
             bytes += LoopMemory.weigh(entry.message());
+            from.bytes = Math.max(0, from.bytes - FeedQueue.bytesOf(entry.message()));
             if (dropped > 0) {
                 dropped--;
                 outbound.drop(Queued.of(entry), DropReason.QUEUE_FULL);
@@ -371,7 +385,7 @@ final class ClientQueue implements Iterable<Queued> {
                     "{} messages for {} were only in a storage that has gone",
                     count,
                     outbound.session().clientId());
-            outbound.session().context().news().droppedUnread(DropReason.QUEUE_FULL, count);
+            outbound.droppedUnread(count);
             far.shelf.lose();
             far = new Far(outbound.session().records().shelf(), far.late);
         }

@@ -46,6 +46,9 @@ public final class Outbound {
     private final SessionMemory memory;
     private final OutboundWindow window = new OutboundWindow();
     private final ClientQueue queue = new ClientQueue(this, true);
+    /** Null for a client. */
+    private final FeedQueue feed;
+
     private RetainedDebt debt;
     private ClientQueue held;
     private ClientQueue owed;
@@ -71,6 +74,13 @@ public final class Outbound {
     Outbound(Session session) {
         this.session = session;
         this.memory = new SessionMemory(session);
+        long node = InnerIds.nodeOfFeed(session.clientId());
+        this.feed = node < 0 ? null : new FeedQueue(this, node);
+    }
+
+    /** Null unless the session is that of a feed. */
+    public FeedQueue feed() {
+        return feed;
     }
 
     /** Sets how many messages may wait. */
@@ -113,6 +123,9 @@ public final class Outbound {
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
     void accept(Message message, QoS qos, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
+        if (feed != null && !feed.wants(message)) {
+            return;
+        }
         boolean isKept = records().concern(qos);
         boolean atOnce = held == null
                 && connection != null
@@ -129,7 +142,7 @@ public final class Outbound {
             }
         } else {
             enqueue(held == null ? queue : held, new Queued(message, qos, retain, subscriptionIds, 0, share, kept));
-            if (queue.size() == 1) {
+            if (queue.size() == 1 || feed != null && feed.isTooLarge()) {
                 // there may be memory for it by now
                 drain();
             }
@@ -161,6 +174,9 @@ public final class Outbound {
             int[] subscriptionIds,
             Share share,
             long owedBy) {
+        if (feed != null && !feed.wants(message)) {
+            return;
+        }
         Kept kept = records().concern(qos) ? keep(message, qos, retain, subscriptionIds, share) : null;
         enqueue(
                 held == null ? queue : whileHeld,
@@ -251,7 +267,9 @@ public final class Outbound {
     }
 
     private void enqueue(ClientQueue line, Queued entry) {
-        if (line.add(entry)) {
+        if (feed != null && !feed.admits(entry)) {
+            drop(entry, DropReason.QUEUE_FULL);
+        } else if (line.add(entry)) {
             // what is held back comes here again
             news().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
         }
@@ -283,7 +301,18 @@ public final class Outbound {
         missed(entry);
     }
 
+    /** Messages that only the journal had do not reach the client. */
+    void droppedUnread(int count) {
+        news().droppedUnread(DropReason.QUEUE_FULL, count);
+        if (feed != null) {
+            feed.dropped(count);
+        }
+    }
+
     private void missed(Queued entry) {
+        if (feed != null) {
+            feed.dropped(1);
+        }
         SharedCopies.settled(session, entry.share());
         settle(entry.kept());
         if (debt != null) {
@@ -305,7 +334,9 @@ public final class Outbound {
 
     /** Writes what waits, in order, as far as the client takes it. */
     public void drain() {
-        write();
+        if (feed == null || feed.prune()) {
+            write();
+        }
         if (connection != null) {
             queue.readAhead();
         }
@@ -593,6 +624,13 @@ public final class Outbound {
         }
         complete(inflight, false);
         return true;
+    }
+
+    /** Nobody wants any more what is under way; tells how many messages that are. */
+    int forgetSent() {
+        List<Inflight> sent = window.inOrder();
+        sent.forEach(inflight -> complete(inflight, false));
+        return sent.size();
     }
 
     private void complete(Inflight inflight, boolean acknowledged) {

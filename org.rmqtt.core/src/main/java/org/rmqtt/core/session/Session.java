@@ -32,7 +32,7 @@ public final class Session implements LocalClient {
     private final String clientId;
     private final LoopContext context;
     private final NodeRecords records = new NodeRecords(this);
-    private final Outbound outbound = new Outbound(this);
+    private final Outbound outbound;
     private final PacketIdSet unreleased = new PacketIdSet();
     private final Transfer transfer = new Transfer(this);
     private EarlierMessages earlier;
@@ -70,6 +70,7 @@ public final class Session implements LocalClient {
         this.clientId = clientId;
         this.context = context;
         this.epoch = epoch;
+        this.outbound = new Outbound(this);
     }
 
     @Override

@@ -17,12 +17,19 @@ final class WaitingLine implements Iterable<Queued> {
     /** What counts the memory of each of them. */
     private ArrayDeque<LoopMemory.Holding> holdings;
 
+    private long bytes;
+
     WaitingLine(Outbound outbound) {
         this.outbound = outbound;
     }
 
     boolean isEmpty() {
         return entries == null || entries.isEmpty();
+    }
+
+    /** Of topics and payloads. */
+    long bytes() {
+        return bytes;
     }
 
     int size() {
@@ -37,6 +44,7 @@ final class WaitingLine implements Iterable<Queued> {
     /** Takes out the oldest message; there must be one. */
     Queued take() {
         Queued first = entries.poll();
+        bytes -= FeedQueue.bytesOf(first.message());
         outbound.memory().release(first.message(), holdings.poll());
         return first;
     }
@@ -49,6 +57,7 @@ final class WaitingLine implements Iterable<Queued> {
     /** Takes out the newest message; there must be one. */
     Queued takeLast() {
         Queued last = entries.pollLast();
+        bytes -= FeedQueue.bytesOf(last.message());
         outbound.memory().release(last.message(), holdings.pollLast());
         return last;
     }
@@ -60,6 +69,7 @@ final class WaitingLine implements Iterable<Queued> {
             holdings = new ArrayDeque<>();
         }
         entries.add(entry);
+        bytes += FeedQueue.bytesOf(entry.message());
         holdings.add(outbound.memory().hold(entry.message()));
     }
 

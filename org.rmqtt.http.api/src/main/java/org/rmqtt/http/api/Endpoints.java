@@ -46,6 +46,7 @@ final class Endpoints {
         mqtt.addTo(all);
         access.addTo(all);
         plugins();
+        new BridgeEndpoints(fleet).addTo(all);
         new ClusterEndpoints(fleet).addTo(all);
         new FigureEndpoints(fleet).addTo(all);
         new PrometheusEndpoints(fleet).addTo(all);

@@ -28,7 +28,8 @@ final class FigureHelp {
     private FigureHelp() {}
 
     static String of(String figure) {
-        String known = TEXTS.getProperty(figure);
+        String known = TEXTS.getProperty(
+                figure.startsWith("bridge.") ? "bridge" + figure.substring(figure.lastIndexOf('.')) : figure);
         if (known != null) {
             return known;
         }

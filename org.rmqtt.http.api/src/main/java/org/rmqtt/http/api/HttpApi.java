@@ -37,6 +37,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.access.Bans;
 import org.rmqtt.api.access.Users;
+import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -134,6 +135,9 @@ public final class HttpApi implements ConfigurationListener {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile Bans bans;
 
+    @Reference
+    private volatile List<BridgeControl> bridges = List.of();
+
     /** Opens the API, if it may be open as things are. */
     @Activate
     public HttpApi(
@@ -158,7 +162,17 @@ public final class HttpApi implements ConfigurationListener {
         Internals internals = new Internals(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(
-                runtime, facts, figures, history, plugins, access, health, () -> listeners, this::drain, internals);
+                runtime,
+                facts,
+                figures,
+                history,
+                plugins,
+                access,
+                new BridgeActions(runtime.nodeId(), () -> bridges, plugins),
+                health,
+                () -> listeners,
+                this::drain,
+                internals);
         fleet = new Fleet(runtime.nodeId(), actions::run, internals);
         endpoints = new Endpoints(
                 fleet,

@@ -29,6 +29,7 @@ final class NodeActions {
     private final History history;
     private final PluginActions plugins;
     private final AccessActions access;
+    private final BridgeActions bridges;
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
     private final Runnable drain;
@@ -46,6 +47,7 @@ final class NodeActions {
             History history,
             PluginActions plugins,
             AccessActions access,
+            BridgeActions bridges,
             Health health,
             Supplier<List<ListenerInfo>> listeners,
             Runnable drain,
@@ -56,6 +58,7 @@ final class NodeActions {
         this.history = history;
         this.plugins = plugins;
         this.access = access;
+        this.bridges = bridges;
         this.health = health;
         this.listeners = listeners;
         this.drain = drain;
@@ -84,6 +87,8 @@ final class NodeActions {
                 case "unsubscribe" -> unsubscribe(with);
                 case "user.set" -> access.setUser(with);
                 case "acl.check" -> access.explain(with);
+                case "bridges", "bridge.pause", "bridge.resume", "bridge.drop", "bridge.test" ->
+                    bridges.run(what, with);
                 case "nodes.give.up" -> giveUp(with);
                 case "drain" -> {
                     drain.run();
@@ -108,6 +113,7 @@ final class NodeActions {
         json.add("histograms", Json.GSON.toJsonTree(runtime.histograms()));
         json.add("node", node(stats));
         json.add("jvm", figures.jvm());
+        json.add("bridges", bridges.meters());
         return json;
     }
 
@@ -212,7 +218,9 @@ final class NodeActions {
     }
 
     private CompletionStage<JsonElement> purge(JsonObject with) {
-        return runtime.clients(view -> !view.connected(), with.get("_limit").getAsInt())
+        return runtime.clients(
+                        view -> !view.connected() && !view.client().connection().isInner(),
+                        with.get("_limit").getAsInt())
                 .thenCompose(views -> new Purge(
                                 runtime,
                                 views.stream()

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -146,7 +147,7 @@ final class PluginActions {
             if (!key.startsWith("service.") && !key.startsWith("felix.")) {
                 json.add(
                         key,
-                        KeyCatalog.isSecret(key)
+                        KeyCatalog.isSecret(key, value)
                                 ? HIDDEN
                                 : Json.GSON.toJsonTree(
                                         value instanceof String[] entries && key.equals(RULES)
@@ -161,20 +162,26 @@ final class PluginActions {
 
     /** Gives a plug-in some other values; those that are not named stay, and so do secrets that are as they are shown. */
     private void set(String plugin, JsonObject values) throws IOException {
-        Map<String, Object> changes = new TreeMap<>();
-        values.entrySet().forEach(entry -> {
-            String key = entry.getKey();
-            if (!KeyCatalog.isSecret(key) || !HIDDEN.equals(entry.getValue())) {
-                changes.put(key, property(plugin, key, entry.getValue()));
-            }
-        });
         Configuration configuration = configurations.getConfiguration(KeyCatalog.pid(plugin), "?");
         Dictionary<String, Object> before = configuration.getProperties();
         Dictionary<String, Object> properties = before == null ? new Hashtable<>() : before;
+        Map<String, Object> changes = new TreeMap<>();
+        values.entrySet().forEach(entry -> {
+            String key = entry.getKey();
+            if (!KeyCatalog.isSecret(key, properties.get(key)) || !HIDDEN.equals(entry.getValue())) {
+                changes.put(key, property(plugin, key, entry.getValue()));
+            }
+        });
+
         if (changes.get(RULES) instanceof String[] rules) {
             unmask(rules, properties.get(RULES) instanceof String[] old ? old : new String[0]);
         }
         changes.forEach(properties::put);
+        try {
+            keys.check(plugin, FrameworkUtil.asMap(properties));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.bad(e.getMessage());
+        }
         configuration.update(properties);
     }
 

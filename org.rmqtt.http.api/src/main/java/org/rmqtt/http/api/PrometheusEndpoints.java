@@ -76,8 +76,10 @@ final class PrometheusEndpoints {
 
     /** A node that is older has none. */
     private static void meters(Prometheus page, String node, Object answer) {
-        if (answer instanceof JsonObject json && json.has("jvm")) {
-            json.getAsJsonArray("jvm").forEach(meter -> page.meter(node, meter.getAsJsonObject()));
+        for (String kind : List.of("jvm", "bridges")) {
+            if (answer instanceof JsonObject json && json.has(kind)) {
+                json.getAsJsonArray(kind).forEach(meter -> page.meter(node, meter.getAsJsonObject()));
+            }
         }
     }
 

@@ -190,6 +190,9 @@ public final class LogSettings {
         boolean debug = level.levelInt <= Level.DEBUG_INT;
         Level ratis = debug ? Level.toLevel(level.levelInt == Level.DEBUG_INT ? "info" : "trace") : Level.ERROR;
         logback.getLogger("org.apache.ratis").setLevel(ratis);
+        // a bridge says once what its client would say at each try
+        logback.getLogger("org.apache.kafka").setLevel(debug ? ratis : Level.OFF);
+        logback.getLogger("org.apache.pulsar").setLevel(debug ? ratis : Level.OFF);
         logback.getLogger("org.apache.ratis.client").setLevel(debug ? ratis : Level.OFF);
         logback.getLogger("org.apache.ratis.util.JvmPauseMonitor").setLevel(debug ? ratis : Level.WARN);
     }

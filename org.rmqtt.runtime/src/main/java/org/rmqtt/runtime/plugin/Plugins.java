@@ -27,6 +27,7 @@ import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.PluginView.State;
+import org.rmqtt.api.config.KeyCatalog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,6 +50,7 @@ final class Plugins implements PluginRegistry {
     private final ServiceComponentRuntime components;
     private final ConfigurationAdmin configurations;
     private final CoreParts parts;
+    private final PluginSwitches switches;
 
     /** Gets the symbolic name of a bundle that has been stopped on purpose. */
     private final Consumer<String> onStopped;
@@ -68,6 +70,7 @@ final class Plugins implements PluginRegistry {
         this.components = components;
         this.configurations = configurations;
         this.parts = new CoreParts(components);
+        this.switches = new PluginSwitches(context);
     }
 
     /** Those parts of the core that can be switched off. */
@@ -92,7 +95,7 @@ final class Plugins implements PluginRegistry {
     /** Starts a plug-in again whose components have not been given the configuration that is there for them. */
     void lookAfter(String name) {
         if (Arrays.stream(context.getBundles())
-                .noneMatch(bundle -> name(bundle).filter(name::equals).isPresent())) {
+                .noneMatch(bundle -> names(bundle).contains(name))) {
             // part of the core, or unknown, which has been said
             return;
         }
@@ -137,7 +140,7 @@ final class Plugins implements PluginRegistry {
     public List<PluginView> plugins() {
         List<PluginView> views = new ArrayList<>();
         for (Bundle bundle : context.getBundles()) {
-            name(bundle).ifPresent(name -> views.add(view(name, bundle)));
+            names(bundle).forEach(name -> views.add(view(name, bundle)));
         }
         BUILT_IN.forEach(name -> views.add(new PluginView(name, "", State.BUILT_IN, "")));
         views.addAll(parts.views());
@@ -151,8 +154,9 @@ final class Plugins implements PluginRegistry {
         return views;
     }
 
-    static Optional<String> name(Bundle bundle) {
-        return Optional.ofNullable(bundle.getHeaders("").get(HEADER));
+    private static List<String> names(Bundle bundle) {
+        String header = bundle.getHeaders("").get(HEADER);
+        return header == null ? List.of() : List.of(header.split("\\s*,\\s*"));
     }
 
     private PluginView view(String name, Bundle bundle) {
@@ -160,14 +164,20 @@ final class Plugins implements PluginRegistry {
         if (bundle.getState() != Bundle.ACTIVE) {
             return new PluginView(name, version, State.STOPPED, stateName(bundle.getState()));
         }
-        String trouble = trouble(bundle);
+        if (names(bundle).size() > 1 && !switches.isOn(name)) {
+            return new PluginView(name, version, State.STOPPED, "");
+        }
+        String trouble = trouble(name, bundle);
         return new PluginView(name, version, trouble.isEmpty() ? State.ACTIVE : State.FAILED, trouble);
     }
 
     /** What the components of a bundle lack, or why they failed. */
-    private String trouble(Bundle bundle) {
+    private String trouble(String name, Bundle bundle) {
         List<String> troubles = new ArrayList<>();
         for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs(bundle)) {
+            if (names(bundle).size() > 1 && !description.name.startsWith(KeyCatalog.pid(name))) {
+                continue;
+            }
             for (ComponentConfigurationDTO component : components.getComponentConfigurationDTOs(description)) {
                 if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
                     troubles.add(description.name + " failed: " + firstLine(component.failure));
@@ -204,7 +214,7 @@ final class Plugins implements PluginRegistry {
         Bundle bundle;
         try {
             bundle = find(name);
-            start(bundle);
+            start(name, bundle);
         } catch (BundleException e) {
             String trouble = "plug-in " + name + " does not start: " + e.getMessage();
             unstarted.put(name, trouble);
@@ -214,7 +224,7 @@ final class Plugins implements PluginRegistry {
             throw e;
         }
         unstarted.remove(name);
-        String trouble = trouble(bundle);
+        String trouble = trouble(name, bundle);
         if (!trouble.isEmpty()) {
             throw new PluginException("plug-in " + name + " does not work: " + trouble, null);
         }
@@ -238,10 +248,10 @@ final class Plugins implements PluginRegistry {
                 continue;
             }
             try {
-                start(bundle.get());
+                start(name, bundle.get());
                 if (unstarted.remove(name) == null) {
                     // somebody has stopped it meanwhile
-                    bundle.get().stop(Bundle.STOP_TRANSIENT);
+                    stop(name, bundle.get());
                 } else {
                     LOG.info("plug-in {} has started now that other bundles are there", name);
                     started.add(name);
@@ -254,6 +264,20 @@ final class Plugins implements PluginRegistry {
             }
         }
         return started;
+    }
+
+    private void start(String name, Bundle bundle) throws BundleException {
+        start(bundle);
+        if (names(bundle).size() > 1) {
+            switches.turnOn(name);
+        }
+    }
+
+    private void stop(String name, Bundle bundle) throws BundleException {
+        switches.turnOff(name);
+        if (names(bundle).stream().noneMatch(switches::isOn)) {
+            bundle.stop(Bundle.STOP_TRANSIENT);
+        }
     }
 
     /** A bundle that cannot be resolved because another one is being resolved is tried again for some seconds. */
@@ -282,7 +306,7 @@ final class Plugins implements PluginRegistry {
         unstarted.remove(name);
         try {
             Bundle bundle = find(name);
-            bundle.stop(Bundle.STOP_TRANSIENT);
+            stop(name, bundle);
             onStopped.accept(bundle.getSymbolicName());
         } catch (BundleException e) {
             throw new PluginException("plug-in " + name + " does not stop: " + e.getMessage(), e);
@@ -316,7 +340,7 @@ final class Plugins implements PluginRegistry {
 
     private Optional<Bundle> look(String name) {
         return Arrays.stream(context.getBundles())
-                .filter(bundle -> name(bundle).filter(name::equals).isPresent())
+                .filter(bundle -> names(bundle).contains(name))
                 .findFirst();
     }
 

@@ -1,6 +1,5 @@
 package org.rmqtt.api.security.support;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.Map;
@@ -12,6 +11,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
 import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
@@ -87,13 +87,7 @@ public final class SecurityServices implements Readiness, AutoCloseable {
 
     /** The file that a setting names: beside {@code rmqtt.toml}, unless only the working directory has it. Null for an empty text. */
     public Path file(String name) {
-        if (name.isBlank()) {
-            return null;
-        }
-        Path here = Path.of(name).toAbsolutePath();
-        String main = context.getProperty("rmqtt.config.file");
-        Path beside = main == null ? here : Path.of(main).toAbsolutePath().resolveSibling(name);
-        return Files.exists(here) && !Files.exists(beside) ? here : beside;
+        return ConfigFile.beside(context.getProperty("rmqtt.config.file"), name);
     }
 
     @Override

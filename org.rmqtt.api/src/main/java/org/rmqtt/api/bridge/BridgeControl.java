@@ -1,0 +1,57 @@
+package org.rmqtt.api.bridge;
+
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** One bridge on this node. Its plug-in registers it as a service. Thread-safe; nothing blocks. */
+@ConsumerType
+public interface BridgeControl {
+
+    /** What a bridge does. */
+    enum State {
+        /** Another node runs it, or none yet. */
+        STANDBY,
+        /** It connects for the first time. */
+        CONNECTING,
+        /** It works. */
+        CONNECTED,
+        /** The other side does not answer or does not take it; it is tried again. */
+        DOWN,
+        /** An operator has paused it. */
+        PAUSED
+    }
+
+    /**
+     * A bridge at one moment.
+     *
+     * @param plugin the RMQTT name of its plug-in
+     * @param name its own name there
+     * @param pauseKey the key of that plug-in which pauses it
+     * @param server where it goes, without credentials
+     * @param state what it does
+     * @param lastError in words for operators; empty if there has been none
+     * @param lastErrorMillis when that was
+     * @param counters what only grows, by name
+     * @param gauges what goes up and down, by name
+     */
+    record View(
+            String plugin,
+            String name,
+            String pauseKey,
+            String server,
+            State state,
+            String lastError,
+            long lastErrorMillis,
+            Map<String, Long> counters,
+            Map<String, Long> gauges) {}
+
+    /** How it is now. */
+    View view();
+
+    /** Drops what its queue on this node has; completes with how many messages that are. */
+    CompletionStage<Long> dropQueue();
+
+    /** Makes a connection beside its own and ends it; fails with words for operators, after four seconds at most. */
+    CompletionStage<Void> test();
+}

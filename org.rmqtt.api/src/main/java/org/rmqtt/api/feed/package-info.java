@@ -1,0 +1,7 @@
+/** Plug-ins as subscribers and publishers, with the promises that clients have. */
+@Export
+@Version("1.0.0")
+package org.rmqtt.api.feed;
+
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

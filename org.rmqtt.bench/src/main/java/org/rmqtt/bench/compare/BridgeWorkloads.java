@@ -1,0 +1,241 @@
+package org.rmqtt.bench.compare;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.DurableLoad;
+import org.rmqtt.bench.load.Folders;
+import org.rmqtt.bench.load.LoadSettings;
+
+/** What a bridge costs beside a persistent session, and what one to a dead server does to local clients. */
+final class BridgeWorkloads {
+    private static final int PUBLISHERS = 100;
+    private static final int MILLION = 1_000_000;
+    private static final int FLOOD = 100_000;
+    private static final int FAR_PORT = 22_183;
+    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final HttpClient HTTP = HttpClient.newHttpClient();
+
+    private BridgeWorkloads() {}
+
+    private static DurableLoad load(Broker.Running broker, int sessions) throws IOException {
+        return new DurableLoad(List.of(broker.broker().port()), () -> List.of(broker.pid()), sessions, PUBLISHERS);
+    }
+
+    /** To a second broker of ours, by MQTT 5.0. */
+    static Map<String, Double> mqtt(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        Path folder = Files.createTempDirectory(broker.broker().folder(), "far");
+        Files.writeString(
+                folder.resolve("far.toml"),
+                "http.laddr = '127.0.0.1:0'\nlistener.tcp.external = {addr = '127.0.0.1:" + FAR_PORT
+                        + "', allow_anonymous = true, max_inflight = 4096}\n");
+        return compare(
+                broker,
+                start(folder, broker.broker().command().get(0), "-f", "far.toml", "--data-dir", "data"),
+                "mqtt",
+                "mqtt_ver = 'v5'\nserver",
+                warmUp,
+                seconds);
+    }
+
+    /** To the Kafka that {@code .ci/servers kafka} has fetched, with all headers. */
+    static Map<String, Double> kafka(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        Path jars = Path.of(
+                System.getenv().getOrDefault("TEST_SERVERS", System.getenv("HOME") + "/.cache/rmqtt-servers"), "kafka");
+        if (!Files.isDirectory(jars)) {
+            System.out.println("without Kafka: .ci/servers kafka fetches it");
+            return Map.of();
+        }
+        Path folder = Files.createTempDirectory(broker.broker().folder(), "kafka");
+        Files.writeString(
+                folder.resolve("kafka.properties"),
+                """
+process.roles=broker,controller
+node.id=1
+controller.quorum.voters=1@127.0.0.1:%2$d
+listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d
+controller.listener.names=CONTROLLER
+log.dirs=data
+"""
+                        .formatted(FAR_PORT, FAR_PORT + 1));
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        start(
+                        folder,
+                        java,
+                        "-cp",
+                        jars + "/*",
+                        "kafka.tools.StorageTool",
+                        "format",
+                        "-t",
+                        "AAAAAAAAAAAAAAAAAAAAAQ",
+                        "-c",
+                        "kafka.properties")
+                .onExit()
+                .join();
+        Map<String, Double> figures = compare(
+                broker,
+                start(
+                        folder,
+                        java,
+                        "-Xmx1g",
+                        "-XX:+UseSerialGC",
+                        "-cp",
+                        jars + "/*",
+                        "kafka.Kafka",
+                        "kafka.properties"),
+                "kafka",
+                "servers",
+                warmUp,
+                seconds);
+        Folders.delete(folder);
+        return figures;
+    }
+
+    private static Process start(Path folder, String... command) throws IOException {
+        return new ProcessBuilder(command)
+                .directory(folder.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(folder.resolve("log").toFile())
+                .start();
+    }
+
+    private static Map<String, Double> compare(
+            Broker.Running broker, Process far, String kind, String serverKey, int warmUp, int seconds)
+            throws IOException {
+        double bridged;
+        try (DurableLoad load = load(broker, 0)) {
+            begin(broker, kind, serverKey, load, "connected");
+            bridged(broker, load, warmUp);
+            bridged = bridged(broker, load, seconds);
+            end(broker, kind);
+        } finally {
+            far.destroyForcibly().onExit().join();
+        }
+        double connected = DurableWorkloads.there(broker, warmUp, seconds)
+                .values()
+                .iterator()
+                .next();
+        stored(broker, warmUp);
+        double stored = stored(broker, seconds);
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("bridged per CPU-second", bridged);
+        figures.put("times sessions that store and fetch", bridged / stored);
+        figures.put("times sessions that are connected", bridged / connected);
+        return figures;
+    }
+
+    /** Until the other side has all. */
+    private static double bridged(Broker.Running broker, DurableLoad load, int seconds) throws IOException {
+        BrokerCpu cpu = new BrokerCpu(List.of(broker.pid()));
+        double cpuBefore = cpu.seconds();
+        long before = load.acknowledgements();
+        load.publish(PUBLISHERS, Integer.MAX_VALUE, seconds);
+        await(broker, "GET", "/bridges", answer -> answer.contains("\"sent\":" + load.acknowledgements() + ","));
+        return (load.acknowledgements() - before) / (cpu.seconds() - cpuBefore);
+    }
+
+    private static double stored(Broker.Running broker, int seconds) throws IOException {
+        try (DurableLoad load = load(broker, PUBLISHERS)) {
+            return 1 / (1 / load.publish(PUBLISHERS, MILLION, seconds) + 1 / load.drain());
+        }
+    }
+
+    /** Beside the same flood, without a bridge and with one. */
+    static Map<String, Double> dead(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        try (DurableLoad load = load(broker, 0)) {
+            double without = beside(broker, load, warmUp, seconds, figures);
+            begin(broker, "mqtt", "server", load, "down");
+            double with = beside(broker, load, warmUp, seconds, figures);
+            end(broker, "mqtt");
+            figures.put("p99 ms without the bridge", without);
+            figures.put("p99 ms with it", with);
+            figures.put("times", with / without);
+        }
+        return figures;
+    }
+
+    private static double beside(
+            Broker.Running broker, DurableLoad load, int warmUp, int seconds, Map<String, Double> figures)
+            throws IOException {
+        CompletableFuture<Double> flood = CompletableFuture.supplyAsync(() -> {
+            try {
+                return load.offer(10, FLOOD, warmUp + seconds);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        double nanos = new Workload.Plan(LoadSettings.Shape.PAIRS, 10, 1, 64, 16, 500)
+                .on(broker, warmUp, seconds)
+                .latency()
+                .getValueAtPercentile(99);
+        figures.put("offered each second", flood.join());
+        return nanos / 1e6;
+    }
+
+    private static Path file(Broker.Running broker, String kind) {
+        return broker.broker()
+                .folder()
+                .resolve(broker.broker().name() + "/plugins/rmqtt-bridge-egress-" + kind + ".toml");
+    }
+
+    private static void begin(Broker.Running broker, String kind, String serverKey, DurableLoad load, String state)
+            throws IOException {
+        Files.writeString(
+                file(broker, kind),
+                """
+[[bridges]]
+enable = true
+%s = '127.0.0.1:%d'
+reconnect_interval = '1s'
+queue.max_messages = 20_000_000
+entries = [{local.topic_filter = '%s', remote.topic = 'bench'}]
+"""
+                        .formatted(serverKey, FAR_PORT, load.filter()));
+        await(broker, "GET", "/bridges", answer -> answer.contains('"' + state + '"'));
+        await(broker, "GET", "/subscriptions", answer -> answer.contains(load.filter()));
+    }
+
+    private static void end(Broker.Running broker, String kind) throws IOException {
+        await(broker, "DELETE", "/bridges/rmqtt-bridge-egress-" + kind + "/default/queue", "{\"dropped\":0}"::equals);
+        Files.writeString(file(broker, kind), "# none\n");
+        await(broker, "GET", "/clients", answer -> !answer.contains("$rmqtt/feed"));
+        broker.settle();
+    }
+
+    private static void await(Broker.Running broker, String method, String path, Predicate<String> wanted)
+            throws IOException {
+        HttpRequest request = HttpRequest.newBuilder(URI.create(
+                        "http://127.0.0.1:" + (broker.broker().port() + Brokers.HTTP_PORTS) + "/api/v1" + path))
+                .method(method, HttpRequest.BodyPublishers.noBody())
+                .build();
+        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        while (true) {
+            String answer = HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofString())
+                    .handle((response, failure) -> response == null
+                            ? failure.toString()
+                            : response.body().strip())
+                    .join();
+            if (wanted.test(answer)) {
+                return;
+            }
+            if (System.nanoTime() - deadline > 0) {
+                throw new IOException(path + " is still " + answer);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+        }
+    }
+}

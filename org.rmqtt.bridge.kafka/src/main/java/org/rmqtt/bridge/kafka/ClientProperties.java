@@ -1,0 +1,157 @@
+package org.rmqtt.bridge.kafka;
+
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
+import org.apache.kafka.clients.consumer.RangeAssignor;
+import org.apache.kafka.clients.consumer.RoundRobinAssignor;
+import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.bridge.Site;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The table {@code properties}, in the names of librdkafka or of the Java client, as the Java client wants it. */
+final class ClientProperties {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
+    private static final Map<String, String> RENAMED = Map.ofEntries(
+            Map.entry("message.timeout.ms", "delivery.timeout.ms"),
+            Map.entry("queue.buffering.max.ms", "linger.ms"),
+            Map.entry("message.max.bytes", "max.request.size"),
+            Map.entry("compression.codec", "compression.type"),
+            Map.entry("message.send.max.retries", "retries"),
+            Map.entry("request.required.acks", "acks"),
+            Map.entry("max.in.flight", "max.in.flight.requests.per.connection"),
+            Map.entry("metadata.broker.list", "bootstrap.servers"),
+            Map.entry("fetch.wait.max.ms", "fetch.max.wait.ms"),
+            Map.entry("fetch.message.max.bytes", "max.partition.fetch.bytes"),
+            Map.entry("socket.timeout.ms", "request.timeout.ms"),
+            Map.entry("topic.metadata.refresh.interval.ms", "metadata.max.age.ms"),
+            Map.entry("sasl.mechanisms", "sasl.mechanism"));
+    private static final Map<String, String> ASSIGNORS = Map.of(
+            "range",
+            RangeAssignor.class.getName(),
+            "roundrobin",
+            RoundRobinAssignor.class.getName(),
+            "cooperative-sticky",
+            CooperativeStickyAssignor.class.getName());
+
+    private final Map<String, String> all = new TreeMap<>();
+
+    /** Files are read now, so that a new connection has the certificates of the day. */
+    ClientProperties(Map<String, String> written, Function<String, Path> files) throws GeneralSecurityException {
+        written.forEach((name, value) -> {
+            if (!name.startsWith("#")) {
+                all.put(RENAMED.getOrDefault(name, name), value);
+            }
+        });
+        all.computeIfPresent("security.protocol", (name, value) -> value.toUpperCase(Locale.ROOT));
+        all.computeIfPresent("auto.offset.reset", (name, value) -> switch (value) {
+            case "smallest", "beginning" -> "earliest";
+            case "largest", "end" -> "latest";
+            case "error" -> "none";
+            default -> value;
+        });
+        all.computeIfPresent("partition.assignment.strategy", (name, value) -> Arrays.stream(value.split("\\s*,\\s*"))
+                .map(each -> ASSIGNORS.getOrDefault(each, each))
+                .collect(Collectors.joining(",")));
+        all.replace("ssl.endpoint.identification.algorithm", "none", "");
+        take("queue.buffering.max.kbytes")
+                .ifPresent(size -> all.put("buffer.memory", Long.toString(1024 * ConfigValues.parseWhole(size))));
+        take("sasl.username")
+                .ifPresent(user -> login(user, take("sasl.password").orElse("")));
+        tls(files);
+    }
+
+    static ClientProperties of(Site site) throws GeneralSecurityException {
+        ClientProperties properties = new ClientProperties(site.settings().below("properties"), site::file);
+        properties.all.putIfAbsent("bootstrap.servers", site.settings().text("servers"));
+        properties.all.putIfAbsent("client.id", site.clientName("client_id_prefix") + ":0:0");
+        properties.all.putIfAbsent("enable.metrics.push", "false");
+        properties.all.putIfAbsent("metric.reporters", "");
+        return properties;
+    }
+
+    private Optional<String> take(String name) {
+        return Optional.ofNullable(all.remove(name));
+    }
+
+    private void login(String user, String password) {
+        String module = all.computeIfAbsent("sasl.mechanism", name -> "PLAIN").startsWith("SCRAM")
+                ? "scram.ScramLoginModule"
+                : "plain.PlainLoginModule";
+        all.putIfAbsent(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security." + module + " required username=" + quoted(user) + " password="
+                        + quoted(password) + ";");
+    }
+
+    private static String quoted(String text) {
+        return '"'
+                + text.replace("\\", "\\\\")
+                        .replace("\"", "\\\"")
+                        .replace("\n", "\\n")
+                        .replace("\r", "\\r")
+                + '"';
+    }
+
+    private void tls(Function<String, Path> files) throws GeneralSecurityException {
+        if (all.containsKey("ssl.ca.location")) {
+            all.put("ssl.ca.pem", pem(KeyMaterial.authorities(files.apply(all.remove("ssl.ca.location")))));
+        }
+        if (all.containsKey("ssl.certificate.location")) {
+            String chain = all.remove("ssl.certificate.location");
+            KeyMaterial own = KeyMaterial.read(
+                    files.apply(chain),
+                    files.apply(take("ssl.key.location").orElse(chain)),
+                    take("ssl.key.password").orElse(""));
+            all.put("ssl.certificate.pem", pem(own.chain()));
+            all.put("ssl.key.pem", pem("PRIVATE KEY", own.key().getEncoded()));
+        }
+        take("ssl.ca.pem")
+                .ifPresent(pem -> all.putAll(Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", pem)));
+        take("ssl.certificate.pem")
+                .ifPresent(
+                        pem -> all.putAll(Map.of("ssl.keystore.type", "PEM", "ssl.keystore.certificate.chain", pem)));
+        take("ssl.key.pem").ifPresent(pem -> all.put("ssl.keystore.key", pem));
+    }
+
+    private static String pem(List<X509Certificate> certificates) throws GeneralSecurityException {
+        StringBuilder text = new StringBuilder();
+        for (X509Certificate each : certificates) {
+            text.append(pem("CERTIFICATE", each.getEncoded()));
+        }
+        return text.toString();
+    }
+
+    private static String pem(String kind, byte[] bytes) {
+        return "-----BEGIN " + kind + "-----\n" + Base64.getMimeEncoder().encodeToString(bytes) + "\n-----END " + kind
+                + "-----\n";
+    }
+
+    /** Those that a client knows. */
+    Map<String, Object> only(Set<String> known) {
+        Map<String, Object> some = new HashMap<>(all);
+        some.keySet().retainAll(known);
+        return some;
+    }
+
+    /** Says which ones a client does not know. */
+    void warn(Site site, Set<String> known) {
+        all.keySet().stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> LOG.warn("bridge {}: the property {} has no effect here", site.name(), name));
+    }
+}

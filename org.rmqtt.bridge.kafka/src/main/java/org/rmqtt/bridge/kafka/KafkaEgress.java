@@ -1,0 +1,31 @@
+package org.rmqtt.bridge.kafka;
+
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.bridge.BridgePlugin;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Site;
+
+/** rmqtt-bridge-egress-kafka: produces records. */
+@Component(
+        name = "org.rmqtt.bridge.egress.kafka",
+        service = {Readiness.class, PluginFigures.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@SatisfyingConditionTarget(BridgePlugin.STARTED + KafkaEgress.NAME + ")")
+public final class KafkaEgress extends BridgePlugin {
+    static final String NAME = "rmqtt-bridge-egress-kafka";
+
+    /** Without bridges so far. */
+    public KafkaEgress() {
+        super(NAME);
+    }
+
+    @Override
+    protected Link link(Site site) {
+        return new KafkaOut(site);
+    }
+}

@@ -1,0 +1,37 @@
+package org.rmqtt.bridge.kafka;
+
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.bridge.BridgePlugin;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.Table;
+
+/** rmqtt-bridge-ingress-kafka: consumes records. */
+@Component(
+        name = "org.rmqtt.bridge.ingress.kafka",
+        service = {Readiness.class, PluginFigures.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@SatisfyingConditionTarget(BridgePlugin.STARTED + KafkaIngress.NAME + ")")
+public final class KafkaIngress extends BridgePlugin {
+    static final String NAME = "rmqtt-bridge-ingress-kafka";
+
+    /** Without bridges so far. */
+    public KafkaIngress() {
+        super(NAME);
+    }
+
+    @Override
+    protected Link link(Site site) {
+        return new KafkaIn(site);
+    }
+
+    @Override
+    protected boolean isShared(Table bridge) {
+        return bridge.entries().stream().allMatch(entry -> entry.number("remote.start_partition") < 0);
+    }
+}

@@ -1,0 +1,2 @@
+/** Bridges to and from Apache Kafka. */
+package org.rmqtt.bridge.kafka;

@@ -1,0 +1,72 @@
+package org.rmqtt.bridge.mqtt;
+
+import java.util.List;
+import java.util.Objects;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.TopicLine;
+
+/** What an entry or a line of {@code topics} subscribes to there; {@code localQos} and {@code retain} are null for those of the message. */
+record InRule(
+        TopicFilter filter,
+        int qos,
+        UnaryOperator<String> topic,
+        Integer localQos,
+        Boolean retain,
+        boolean takesEmpty) {
+
+    static List<InRule> of(Table bridge, boolean withEntries) {
+        return Stream.concat(
+                        bridge.entries().stream().filter(entry -> withEntries).map(InRule::ofEntry),
+                        bridge.texts("topics").stream()
+                                .map(TopicLine::parse)
+                                .filter(TopicLine::isIn)
+                                .map(InRule::ofLine))
+                .toList();
+    }
+
+    private static InRule ofEntry(Table entry) {
+        Placeholders topic = new Placeholders(entry.text("local.topic"));
+        return new InRule(
+                TopicFilter.parse(entry.text("remote.topic")).orElseThrow(),
+                entry.number("remote.qos"),
+                remote -> topic.fill(name -> remote),
+                entry.number("local.qos"),
+                entry.flag("local.retain"),
+                entry.flag("local.allow_empty_forward"));
+    }
+
+    private static InRule ofLine(TopicLine line) {
+        TopicFilter filter =
+                TopicFilter.parse(line.remotePrefix() + line.pattern()).orElseThrow();
+        return new InRule(
+                filter,
+                line.qos().value(),
+                remote -> exchange(remote, line.remotePrefix(), line.localPrefix()),
+                null,
+                null,
+                true);
+    }
+
+    /** {@code a/#} matches {@code a}, which is shorter than its prefix. */
+    static String exchange(String topic, String prefix, String newPrefix) {
+        return topic.startsWith(prefix)
+                ? newPrefix + topic.substring(prefix.length())
+                : newPrefix.replaceFirst("/$", "");
+    }
+
+    /** Whether a subscription to this brings all that another rule wants. */
+    boolean covers(InRule other) {
+        return Objects.equals(filter.group(), other.filter.group())
+                && Topics.covers(filter.filter(), other.filter.filter());
+    }
+
+    /** Made of the filter, so that it holds for a session that earlier settings have left. */
+    int subscriptionId() {
+        return 1 + Math.floorMod(filter.text().hashCode(), 268_435_455);
+    }
+}

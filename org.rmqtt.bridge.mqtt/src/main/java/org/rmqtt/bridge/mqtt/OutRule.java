@@ -1,0 +1,46 @@
+package org.rmqtt.bridge.mqtt;
+
+import java.util.List;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.Route;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.TopicLine;
+
+/** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. */
+record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> qos, Boolean retain) {
+
+    static List<OutRule> of(Table bridge, boolean withEntries) {
+        boolean syncs = bridge.flag("sync_retained");
+        return Stream.concat(
+                        bridge.entries().stream().filter(entry -> withEntries).map(entry -> ofEntry(entry, syncs)),
+                        bridge.texts("topics").stream()
+                                .map(TopicLine::parse)
+                                .filter(TopicLine::isOut)
+                                .map(line -> ofLine(line, syncs)))
+                .toList();
+    }
+
+    private static OutRule ofEntry(Table entry, boolean syncs) {
+        Placeholders topic = new Placeholders(entry.text("remote.topic"));
+        Integer qos = entry.number("remote.qos");
+        Boolean retain = entry.flag("remote.retain");
+        return new OutRule(
+                Route.of(entry, syncs && !Boolean.FALSE.equals(retain)),
+                parcel -> topic.fill(parcel::value),
+                its -> qos == null ? its : QoS.of(qos),
+                retain);
+    }
+
+    private static OutRule ofLine(TopicLine line, boolean syncs) {
+        return new OutRule(
+                new Route(line.localPrefix() + line.pattern(), syncs, 0, false),
+                parcel -> InRule.exchange(parcel.topic(), line.localPrefix(), line.remotePrefix()),
+                line.qos()::min,
+                null);
+    }
+}

@@ -1,0 +1,245 @@
+package org.rmqtt.bridge.mqtt;
+
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessage;
+import io.netty.handler.codec.mqtt.MqttMessageBuilders;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPublishMessage;
+import io.netty.handler.codec.mqtt.MqttPublishVariableHeader;
+import io.netty.handler.codec.mqtt.MqttQoS;
+import io.netty.handler.codec.mqtt.MqttSubAckMessage;
+import io.netty.handler.codec.mqtt.MqttSubscriptionOption;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.bridge.Arrival;
+import org.rmqtt.bridge.Inlet;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.Table;
+
+/** The subscriptions of a link, and what comes by them: acknowledged when the broker has it. Confined to the loop of the connection. */
+final class Receiving {
+    private static final long AGAIN_SECONDS = 5;
+
+    private record Answers(CompletableFuture<Void> after, List<MqttMessage> packets) {}
+
+    private final Table settings;
+    private final String clientId;
+    private final boolean isV5;
+    /** Each rule with the widest one that covers it. Only those are subscribed to, so that a message comes once. */
+    private final Map<InRule, InRule> carriers = new LinkedHashMap<>();
+    /** What the session there does not have yet, by the identifier of its SUBSCRIBE. */
+    private final Map<Integer, InRule> unsubscribed = new HashMap<>();
+
+    private final Map<Integer, CompletableFuture<Void>> unreleased = new HashMap<>();
+    private volatile String trouble = "";
+
+    // of one connection
+    private final Map<Long, String> aliases = new HashMap<>();
+    private final Deque<Answers> waiting = new ArrayDeque<>();
+    private List<MqttMessage> answers = new ArrayList<>();
+    private CompletableFuture<Void> subscribed;
+    private Channel channel;
+    private String server;
+    private Inlet inlet;
+    private boolean hasIds;
+    private boolean isEnding;
+    private int asked;
+
+    Receiving(Site site, String clientId, boolean isV5) {
+        this.settings = site.settings();
+        this.clientId = clientId;
+        this.isV5 = isV5;
+        List<InRule> rules = site.isTest() ? List.of() : InRule.of(settings, !site.isEgress());
+        List<InRule> widest = rules.stream()
+                .filter(rule -> rules.stream().noneMatch(other -> other.covers(rule) && !rule.covers(other)))
+                .toList();
+        rules.forEach(rule -> carriers.put(
+                rule,
+                widest.stream().filter(wide -> wide.covers(rule)).findFirst().orElse(rule)));
+        beginSession();
+    }
+
+    private void beginSession() {
+        unreleased.clear();
+        unsubscribed.clear();
+        // from the top, which messages come to last
+        carriers.values().stream().distinct().forEach(rule -> unsubscribed.put(0xFFFF - unsubscribed.size(), rule));
+    }
+
+    boolean hasRules() {
+        return !carriers.isEmpty();
+    }
+
+    /** Any thread. */
+    String trouble() {
+        return trouble;
+    }
+
+    /** Subscribes; completes when all answers have come. */
+    CompletableFuture<Void> connected(Channel newChannel, Inlet newInlet, MqttConnAckVariableHeader ack) {
+        channel = newChannel;
+        server = MqttLink.address(channel);
+        inlet = newInlet;
+        hasIds = isV5 && Packets.number(ack.properties(), MqttProperties.SUBSCRIPTION_IDENTIFIER_AVAILABLE, 1) == 1;
+        isEnding = false;
+        aliases.clear();
+        waiting.clear();
+        answers.clear();
+        // what the broker is not sure to have is taken again
+        unreleased.values().removeIf(taken -> !taken.isDone() || taken.isCompletedExceptionally());
+        if (!ack.isSessionPresent()) {
+            beginSession();
+        }
+        asked = unsubscribed.size();
+        subscribed = asked == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
+        unsubscribed.keySet().forEach(this::subscribe);
+        return subscribed;
+    }
+
+    private void subscribe(int packetId) {
+        InRule rule = unsubscribed.get(packetId);
+        int qos = carriers.keySet().stream()
+                .filter(each -> carriers.get(each) == rule)
+                .mapToInt(InRule::qos)
+                .max()
+                .orElseThrow();
+        MqttProperties properties = new MqttProperties();
+        Packets.put(properties, MqttProperties.SUBSCRIPTION_IDENTIFIER, hasIds ? rule.subscriptionId() : 0);
+        MqttSubscriptionOption options = new MqttSubscriptionOption(
+                MqttQoS.valueOf(qos),
+                !rule.filter().isShared(),
+                true,
+                settings.flag("sync_retained")
+                        ? MqttSubscriptionOption.RetainedHandlingPolicy.SEND_AT_SUBSCRIBE
+                        : MqttSubscriptionOption.RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
+        channel.writeAndFlush(MqttMessageBuilders.subscribe()
+                .messageId(packetId)
+                .properties(properties)
+                .addSubscription(
+                        rule.filter().text(), isV5 ? options : MqttSubscriptionOption.onlyFromQos(options.qos()))
+                .build());
+    }
+
+    void subscribed(MqttSubAckMessage ack) {
+        int packetId = ack.variableHeader().messageId();
+        int code = ack.payload().reasonCodes().get(0) & 0xFF;
+        if (code <= 2) {
+            unsubscribed.remove(packetId);
+            trouble = unsubscribed.isEmpty() ? "" : trouble;
+        } else {
+            trouble = "the server refuses the subscription to "
+                    + unsubscribed.get(packetId).filter().text() + ": "
+                    + Packets.words(code, ack.idAndPropertiesVariableHeader().properties());
+            channel.eventLoop().schedule(() -> subscribe(packetId), AGAIN_SECONDS, TimeUnit.SECONDS);
+        }
+        if (--asked == 0) {
+            subscribed.complete(null);
+        }
+    }
+
+    void published(MqttPublishMessage packet) throws IOException {
+        if (isEnding) {
+            return;
+        }
+        int packetId = packet.variableHeader().packetId();
+        QoS qos = QoS.of(packet.fixedHeader().qosLevel().value());
+        String topic = topic(packet.variableHeader());
+        // without DUP it is another message: a server that has crashed may use an identifier again
+        if (qos != QoS.EXACTLY_ONCE || !packet.fixedHeader().isDup() || !unreleased.containsKey(packetId)) {
+            take(packet, topic, qos);
+        }
+        if (qos == QoS.EXACTLY_ONCE) {
+            unreleased.put(packetId, inlet.taken());
+        }
+        if (qos != QoS.AT_MOST_ONCE) {
+            answers.add(Packets.answer(
+                    qos == QoS.EXACTLY_ONCE ? MqttMessageType.PUBREC : MqttMessageType.PUBACK, packetId));
+        }
+        if (inlet.isBusy()) {
+            channel.config().setAutoRead(false);
+        }
+    }
+
+    private String topic(MqttPublishVariableHeader header) throws IOException {
+        long alias = Packets.number(header.properties(), MqttProperties.TOPIC_ALIAS, 0);
+        if (alias == 0) {
+            return header.topicName();
+        }
+        if (alias > settings.number("v5.topic_alias_maximum")
+                || header.topicName().isEmpty() && !aliases.containsKey(alias)) {
+            throw new IOException("the server uses a topic alias that it has no right to");
+        }
+        return aliases.merge(alias, header.topicName(), (known, named) -> named.isEmpty() ? known : named);
+    }
+
+    private void take(MqttPublishMessage packet, String topic, QoS qos) {
+        MqttProperties properties = packet.variableHeader().properties();
+        List<Object> ids = new ArrayList<>();
+        for (MqttProperties.MqttProperty<?> id : properties.getProperties(MqttProperties.SUBSCRIPTION_IDENTIFIER)) {
+            ids.add(id.value());
+        }
+        // what waited for a subscription of earlier settings is for all rules that match it
+        ids.removeIf(id -> carriers.values().stream().noneMatch(rule -> id.equals(rule.subscriptionId())));
+        Arrival arrival = inlet.arrival(topic, ByteBufUtil.getBytes(packet.payload()), clientId);
+        arrival.byMqtt(Packets.of(properties), settings.has("username") ? settings.text("username") : null, server);
+        carriers.forEach((rule, carrier) -> {
+            if (Topics.matches(rule.filter().filter(), topic)
+                    && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
+                    && (rule.takesEmpty() || arrival.payload().length > 0)) {
+                inlet.take(
+                        arrival,
+                        rule.topic().apply(topic),
+                        rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos()),
+                        Objects.requireNonNullElse(
+                                rule.retain(), packet.fixedHeader().isRetain()));
+            }
+        });
+    }
+
+    void released(int packetId) {
+        unreleased.remove(packetId);
+        channel.write(Packets.answer(MqttMessageType.PUBCOMP, packetId));
+    }
+
+    /** All that has come is read. */
+    void readComplete() {
+        if (!answers.isEmpty() || !channel.config().isAutoRead()) {
+            CompletableFuture<Void> taken = inlet.taken();
+            waiting.add(new Answers(taken, answers));
+            answers = new ArrayList<>();
+            taken.thenRunAsync(this::answer, channel.eventLoop());
+        }
+    }
+
+    private void answer() {
+        while (!waiting.isEmpty()
+                && waiting.element().after.isDone()
+                && !waiting.element().after.isCompletedExceptionally()) {
+            waiting.remove().packets.forEach(channel::write);
+        }
+        channel.flush();
+        if (waiting.isEmpty()) {
+            channel.config().setAutoRead(true);
+        }
+    }
+
+    /** Takes no more; completes when the rest is acknowledged. */
+    CompletableFuture<Void> finish() {
+        isEnding = true;
+        return inlet.taken().thenRunAsync(this::answer, channel.eventLoop());
+    }
+}

@@ -1,0 +1,304 @@
+package org.rmqtt.bridge.mqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.handler.codec.mqtt.MqttConnAckVariableHeader;
+import io.netty.handler.codec.mqtt.MqttMessageType;
+import io.netty.handler.codec.mqtt.MqttProperties;
+import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
+import io.netty.util.collection.IntObjectHashMap;
+import io.netty.util.collection.IntObjectMap;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.Site;
+
+/**
+ * What a link has published and the other broker has not answered, from connection to connection. The thread of the bridge
+ * sends and the loop of the link brings answers; neither waits for anything while it has the lock.
+ */
+final class Sending {
+    /** What a broker of ours says to a message that has come back. */
+    static final String ECHO = "it has been here before";
+
+    /** QoS 2 has the first identifiers, so that it is known which ones an earlier process may have left open. */
+    private static final int EXACT_IDS = 256;
+    /** A broker of MQTT 3 cannot say how many of QoS 2 it takes; mosquitto takes 20. */
+    private static final int OLD_EXACT_WINDOW = 16;
+    /** After so many tries a message goes alone, to see whether it is what ends the connection. */
+    private static final int TRIES_IN_COMPANY = 2;
+
+    private static final int STRIKES = 5;
+    private static final long AT_ONCE_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final Set<Integer> NEVER = Set.of(
+            ReasonCode.NOT_AUTHORIZED.value(),
+            ReasonCode.TOPIC_NAME_INVALID.value(),
+            ReasonCode.PAYLOAD_FORMAT_INVALID.value(),
+            ReasonCode.PACKET_TOO_LARGE.value());
+
+    private static final class Flight {
+        final Parcel parcel;
+        final int packetId;
+        /** Whether the session there may know it. */
+        boolean isKnown;
+
+        boolean isReleased;
+        int tries;
+        int strikes;
+
+        Flight(Parcel parcel, int packetId) {
+            this.parcel = parcel;
+            this.packetId = packetId;
+        }
+    }
+
+    private final Site site;
+    private final boolean isV5;
+    private final List<OutRule> rules;
+    private final PublishWriter writer;
+    private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
+    private int lastId = EXACT_IDS;
+    private int lastExactId;
+
+    // of one connection
+    private Channel channel;
+    private String host;
+    private String server;
+    private ByteBuf out;
+    private List<Parcel> unanswerable = new ArrayList<>();
+    private long window;
+    private long mostBytes;
+    private QoS mostQos;
+    private boolean retains;
+    private int open;
+    private int openExact;
+    private int leftovers;
+    private boolean isWaitedFor;
+    private Flight alone;
+    private long aloneNanos;
+
+    Sending(Site site, boolean isV5) {
+        this.site = site;
+        this.isV5 = isV5;
+        rules = OutRule.of(site.settings(), site.isEgress());
+        writer = new PublishWriter(isV5);
+    }
+
+    boolean hasRules() {
+        return !rules.isEmpty();
+    }
+
+    synchronized void connected(Channel newChannel, MqttConnAckVariableHeader ack) {
+        channel = newChannel;
+        server = MqttLink.address(channel);
+        host = server.substring(0, server.lastIndexOf(':') + 1);
+        window = Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
+        mostBytes = Math.min(
+                Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
+        mostQos = QoS.of((int) Packets.number(ack.properties(), MqttProperties.MAXIMUM_QOS, 2));
+        retains = Packets.number(ack.properties(), MqttProperties.RETAIN_AVAILABLE, 1) == 1;
+        open = 0;
+        openExact = 0;
+        leftovers = 0;
+        alone = null;
+        if (!ack.isSessionPresent()) {
+            // a broker may pass a message on only at PUBREL, so PUBREC of a session that is gone says nothing
+            flights.values().forEach(flight -> {
+                flight.isKnown = false;
+                flight.isReleased = false;
+            });
+        }
+    }
+
+    /** A new message under an identifier that is still open there would be taken for a repeat, and lost. */
+    synchronized void releaseLeftovers() {
+        leftovers = EXACT_IDS;
+        for (int id = 1; id <= EXACT_IDS; id++) {
+            channel.write(Packets.answer(MqttMessageType.PUBREL, id));
+        }
+        channel.flush();
+    }
+
+    /** Whether the session there has nothing open that this link does not know. */
+    synchronized boolean hasNoLeftovers() {
+        return leftovers == 0;
+    }
+
+    synchronized boolean send(Parcel parcel) {
+        OutRule rule = rules.get(parcel.route());
+        Message message = parcel.message();
+        Flight flight = parcel.note() instanceof Flight noted && flights.get(noted.packetId) == noted ? noted : null;
+        QoS qos = flight == null
+                ? rule.qos().apply(message.qos()).min(mostQos)
+                : flight.packetId <= EXACT_IDS ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
+        boolean goesAlone = flight != null && flight.tries >= TRIES_IN_COMPANY;
+        if (!hasRoom(qos, goesAlone)) {
+            isWaitedFor = true;
+            return false;
+        }
+        String topic = rule.topic().apply(parcel);
+        if (flight == null && goesBack(message, topic)) {
+            parcel.looped();
+            return true;
+        }
+        if (flight == null && qos != QoS.AT_MOST_ONCE) {
+            flight = new Flight(parcel, freeId(qos));
+        }
+        try {
+            write(
+                    parcel,
+                    flight,
+                    topic,
+                    qos.value() << 1
+                            | (retains && Objects.requireNonNullElse(rule.retain(), message.retain()) ? 1 : 0));
+        } catch (IllegalArgumentException e) {
+            flights.remove(flight == null ? 0 : flight.packetId);
+            throw e;
+        }
+        if (flight == null) {
+            unanswerable.add(parcel);
+            return true;
+        }
+        flights.put(flight.packetId, flight);
+        parcel.note(flight);
+        flight.isKnown = true;
+        flight.tries++;
+        open++;
+        openExact += qos == QoS.EXACTLY_ONCE ? 1 : 0;
+        if (goesAlone) {
+            alone = flight;
+            aloneNanos = System.nanoTime();
+        }
+        return true;
+    }
+
+    private boolean hasRoom(QoS qos, boolean goesAlone) {
+        return leftovers == 0
+                && alone == null
+                && (qos == QoS.AT_MOST_ONCE || open < (goesAlone ? 1 : Math.min(window, 0xFFFF - EXACT_IDS)))
+                && (qos != QoS.EXACTLY_ONCE || openExact < (isV5 ? EXACT_IDS : OLD_EXACT_WINDOW));
+    }
+
+    /** MQTT 3 carries no trail, so there nothing goes to the machine from which a bridge has brought it. */
+    private boolean goesBack(Message message, String topic) {
+        Origin from = message.origin();
+        boolean isFetched = from.kind() == Origin.Kind.BRIDGE && server.equals(from.remoteAddress());
+        boolean goesBack = isV5
+                ? isFetched && topic.equals(message.topic())
+                : isFetched
+                        || from.remoteAddress() != null
+                                && from.remoteAddress().startsWith(host)
+                                && from.clientId().contains(":egress:");
+        return goesBack && !site.settings().flag("forward_bridged");
+    }
+
+    private int freeId(QoS qos) {
+        int id;
+        do {
+            if (qos == QoS.EXACTLY_ONCE) {
+                lastExactId = lastExactId % EXACT_IDS + 1;
+                id = lastExactId;
+            } else {
+                lastId = lastId == 0xFFFF ? EXACT_IDS + 1 : lastId + 1;
+                id = lastId;
+            }
+        } while (flights.containsKey(id));
+        return id;
+    }
+
+    private void write(Parcel parcel, Flight flight, String topic, int flags) {
+        if (!Topics.isValidName(topic)) {
+            throw new IllegalArgumentException("its topic there would be empty, too long, or have a wildcard");
+        }
+        if (flight != null && flight.strikes >= STRIKES) {
+            throw new IllegalArgumentException("the server has failed at it, and at it alone, " + STRIKES + " times");
+        }
+        out = out == null ? channel.alloc().buffer() : out;
+        if (flight != null && flight.isReleased) {
+            out.writeByte(MqttMessageType.PUBREL.value() << 4 | 2).writeByte(2).writeShort(flight.packetId);
+        } else {
+            writer.write(
+                    out,
+                    parcel,
+                    topic,
+                    flags | (flight != null && flight.isKnown ? 8 : 0),
+                    flight == null ? 0 : flight.packetId,
+                    mostBytes);
+        }
+    }
+
+    synchronized void flush() {
+        if (out != null) {
+            List<Parcel> written = unanswerable;
+            unanswerable = new ArrayList<>();
+            channel.writeAndFlush(out).addListener(done -> {
+                if (done.isSuccess()) {
+                    written.forEach(Parcel::delivered);
+                }
+            });
+            out = null;
+        }
+    }
+
+    /** PUBACK, PUBREC or PUBCOMP. */
+    synchronized void answered(MqttMessageType type, MqttPubReplyMessageVariableHeader answer) throws IOException {
+        Flight flight = flights.get(answer.messageId());
+        int code = type == MqttMessageType.PUBCOMP ? 0 : answer.reasonCode() & 0xFF;
+        if (flight == null) {
+            leftovers = Math.max(0, leftovers - (type == MqttMessageType.PUBCOMP ? 1 : 0));
+        } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
+            refused(flight, code, Packets.words(code, answer.properties()));
+        } else if (type == MqttMessageType.PUBREC) {
+            flight.isReleased = true;
+            channel.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
+        } else {
+            land(flight).delivered();
+        }
+    }
+
+    private void refused(Flight flight, int code, String why) throws IOException {
+        if (why.contains(ECHO)) {
+            land(flight).looped();
+        } else if (NEVER.contains(code)) {
+            land(flight).refused("the server says: " + why);
+        } else {
+            flight.isKnown = false;
+            if (code != ReasonCode.QUOTA_EXCEEDED.value()) {
+                blame();
+            }
+            throw new IOException("the server does not take a message: " + why);
+        }
+    }
+
+    private Parcel land(Flight flight) {
+        flights.remove(flight.packetId);
+        open--;
+        openExact -= flight.packetId <= EXACT_IDS ? 1 : 0;
+        alone = alone == flight ? null : alone;
+        return flight.parcel;
+    }
+
+    /** All answers that have come are read. */
+    synchronized void goOn() {
+        if (isWaitedFor) {
+            isWaitedFor = false;
+            site.wake();
+        }
+    }
+
+    /** The other side has ended the connection, and has not said that the reason is its own. */
+    synchronized void blame() {
+        if (alone != null && !alone.isReleased && System.nanoTime() - aloneNanos < AT_ONCE_NANOS) {
+            alone.strikes++;
+        }
+    }
+}

@@ -1,0 +1,2 @@
+/** Bridges to and from other MQTT brokers, on the codec of Netty. */
+package org.rmqtt.bridge.mqtt;

@@ -1,0 +1,134 @@
+package org.rmqtt.bridge.nats;
+
+import io.nats.client.Connection;
+import io.nats.client.ConnectionListener;
+import io.nats.client.ErrorListener;
+import io.nats.client.JetStreamOptions;
+import io.nats.client.Nats;
+import io.nats.client.Options;
+import java.io.IOException;
+import java.util.List;
+import java.util.stream.Stream;
+import org.rmqtt.bridge.Inlet;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.Table;
+
+/** A connection that the library does not make again: it would send newer messages before those that were lost. */
+abstract class NatsLink implements Link, ErrorListener {
+    private static final int MOST_DISCOVERED = 64;
+
+    final Site site;
+    Connection connection;
+    Inlet inlet;
+    /** What the server or the library has said last on this connection. */
+    volatile String said = "";
+
+    private List<String> discovered = List.of();
+
+    NatsLink(Site site) {
+        this.site = site;
+    }
+
+    /** A dot for each slash and the other way round. */
+    static String swap(String name) {
+        return name.replace('.', '\0').replace('/', '.').replace('\0', '/');
+    }
+
+    @Override
+    public void open() throws Exception {
+        Table settings = site.settings();
+        Inlet its = site.inlet();
+        inlet = its;
+        said = "";
+        List<String> named = List.of(settings.text("servers").strip().split("\\s*,\\s*"));
+        Options.Builder options = Options.builder()
+                .servers(Stream.concat(named.stream(), discovered.stream()).toArray(String[]::new))
+                .connectionName(
+                        site.clientName(site.isEgress() ? "producer_name_prefix" : "consumer_name_prefix") + ":0")
+                .noReconnect()
+                .supportUTF8Subjects()
+                .connectionTimeout(settings.duration("connection_timeout"))
+                .pingInterval(settings.duration("ping_interval"))
+                .maxMessagesInOutgoingQueue(0)
+                .errorListener(this)
+                .connectionListener((which, event) -> {
+                    if (event == ConnectionListener.Events.CLOSED) {
+                        its.fail(new IOException("the connection is lost" + (said.isEmpty() ? "" : ": " + said)));
+                    }
+                });
+        if (settings.flag("no_echo")) {
+            options.noEcho();
+        }
+        if (settings.flag("retain_servers_order")) {
+            options.noRandomize();
+        }
+        if (settings.flag("tls_first")) {
+            options.tlsFirst();
+        }
+        if (settings.flag("tls_required")
+                || settings.flag("tls_first")
+                || settings.has("root_certificates")
+                || settings.has("client_cert")
+                || settings.text("servers").contains("tls://")) {
+            // in other modes the certificate is compared with the address, and not with the name
+            options.sslContext(site.tls("root_certificates"))
+                    .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs);
+        }
+        logIn(settings, options);
+        try {
+            connection = Nats.connect(options.build());
+        } catch (IOException e) {
+            throw new IOException(said.isEmpty() ? "no server of NATS takes the connection" : said);
+        }
+        if (!settings.flag("ignore_discovered_servers")) {
+            discovered = connection.getServerInfo().getConnectURLs().stream()
+                    .limit(MOST_DISCOVERED)
+                    .toList();
+        }
+    }
+
+    private static void logIn(Table settings, Options.Builder options) {
+        if (settings.has("auth.jwt")) {
+            options.authHandler(Nats.staticCredentials(
+                    settings.text("auth.jwt").toCharArray(),
+                    settings.text("auth.jwt_seed").toCharArray()));
+        } else if (settings.has("auth.nkey")) {
+            options.authHandler(
+                    Nats.staticCredentials(null, settings.text("auth.nkey").toCharArray()));
+        } else if (settings.has("auth.username")) {
+            options.userInfo(settings.text("auth.username"), settings.text("auth.password"));
+        } else if (settings.has("auth.token")) {
+            options.token(settings.text("auth.token").toCharArray());
+        }
+    }
+
+    JetStreamOptions jetStream() {
+        return JetStreamOptions.builder()
+                .requestTimeout(site.settings().duration("request_timeout"))
+                .build();
+    }
+
+    @Override
+    public void errorOccurred(Connection which, String error) {
+        said = "the server says: " + error;
+        site.complain(said);
+    }
+
+    @Override
+    public void exceptionOccurred(Connection which, Exception failure) {
+        if (!said.startsWith("the server says")) {
+            said = Words.of(failure);
+        }
+    }
+
+    @Override
+    public void close() throws InterruptedException {
+        Connection ending = connection;
+        connection = null;
+        if (ending != null) {
+            ending.close();
+        }
+    }
+}

@@ -1,0 +1,218 @@
+package org.rmqtt.bridge.nats;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.nats.client.Connection;
+import io.nats.client.JetStreamApiException;
+import io.nats.client.Message;
+import io.nats.client.api.PublishAck;
+import io.nats.client.api.StreamInfo;
+import io.nats.client.impl.Headers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.rmqtt.bridge.Inlet;
+import org.rmqtt.bridge.Labels;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Publishes with the acknowledgement of JetStream where a stream has the subject, and else with a ping behind each batch. */
+final class NatsOut extends NatsLink {
+    private static final Logger LOG = LoggerFactory.getLogger(NatsOut.class);
+    private static final long LOOK_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Pattern UNFIT = Pattern.compile("[\\s*>\\p{Cntrl}]|(?<=^|\\.)(?=\\.|$)");
+    private static final Pattern FORBIDDEN = Pattern.compile("Permissions Violation for Publish to \"(.*)\"");
+    /** The server ends the connection at a line of more than 4 KB. */
+    private static final int LONGEST_SUBJECT = 3900;
+    /** The message, or its headers, are larger than the stream takes. */
+    private static final Set<Integer> NEVER = Set.of(10_054, 10_097);
+
+    private static final int NOT_FOR_ACCOUNT = 10_039;
+
+    private record Entry(Placeholders subject, Boolean isStored, Labels labels) {}
+
+    private final List<Entry> entries;
+    /** The subjects of all streams that were ever seen: one that is away for a moment is waited for. */
+    private final Set<List<String>> stored = new HashSet<>();
+
+    private final Map<String, Parcel> unanswered = new ConcurrentHashMap<>();
+    private final List<Parcel> unconfirmed = new ArrayList<>();
+    private String inbox;
+    private long number;
+    private long lookedNanos;
+    private boolean mayLook = true;
+    private boolean hasWarned;
+
+    NatsOut(Site site) {
+        super(site);
+        entries = site.settings().entries().stream()
+                .map(entry -> new Entry(
+                        new Placeholders(entry.text("remote.topic")),
+                        entry.flag("remote.jetstream"),
+                        new Labels(entry)))
+                .toList();
+    }
+
+    @Override
+    public void begin() {
+        unanswered.clear();
+        unconfirmed.clear();
+        inbox = null;
+        lookedNanos = System.nanoTime() - LOOK_NANOS;
+    }
+
+    @Override
+    public boolean send(Parcel parcel) throws IOException, JetStreamApiException {
+        Entry entry = entries.get(parcel.route());
+        String subject = entry.subject.fill(name -> UNFIT.matcher(
+                        name.equals("local.topic")
+                                ? swap(parcel.topic())
+                                : parcel.value(name).replace('.', '/'))
+                .replaceAll("_"));
+        if (subject.getBytes(UTF_8).length > LONGEST_SUBJECT
+                || subject.matches("(\\$|_INBOX).*")
+                        && !entry.subject.fill(name -> "x").startsWith(subject.substring(0, 1))) {
+            throw new IllegalArgumentException("its subject would be too long, or one of the server's own");
+        }
+        Headers headers = new Headers();
+        entry.labels.of(parcel, (name, value) -> {
+            // those of NATS are orders, such as to empty a stream
+            if (!name.isEmpty() && !name.regionMatches(true, 0, "Nats-", 0, 5)) {
+                headers.add(Labels.escape(name, ": "), Labels.escape(value, ""));
+            }
+        });
+        headers.add("Nats-Msg-Id", parcel.id());
+        byte[] payload = parcel.payload();
+        if (payload.length + headers.serializedLength() > connection.getMaxPayload()) {
+            throw new IllegalArgumentException(
+                    "it is larger than the " + connection.getMaxPayload() + " bytes that the server takes");
+        }
+        parcel.note(subject);
+        if (entry.isStored == null ? isStored(subject) : entry.isStored) {
+            String replyTo = inbox() + ++number;
+            unanswered.put(replyTo, parcel);
+            connection.publish(subject, replyTo, headers, payload);
+        } else {
+            connection.publish(subject, headers, payload);
+            unconfirmed.add(parcel);
+        }
+        return true;
+    }
+
+    private String inbox() {
+        if (inbox == null) {
+            Inlet its = inlet;
+            inbox = connection.createInbox() + ".";
+            connection.createDispatcher(answer -> answered(answer, its)).subscribe(inbox + "*");
+        }
+        return inbox;
+    }
+
+    private boolean isStored(String subject) throws IOException, JetStreamApiException {
+        String[] tokens = subject.split("\\.");
+        if (stored.stream().anyMatch(pattern -> matches(pattern, tokens))) {
+            return true;
+        }
+        if (mayLook
+                && connection.getServerInfo().isJetStreamAvailable()
+                && System.nanoTime() - lookedNanos >= LOOK_NANOS) {
+            lookForStreams();
+            return isStored(subject);
+        }
+        if (!hasWarned) {
+            hasWarned = true;
+            LOG.warn(
+                    "bridge {}: no stream has the subject {}, so only who listens gets it; remote.jetstream = true waits for one, false says that it is meant so",
+                    site.name(),
+                    subject);
+        }
+        return false;
+    }
+
+    private void lookForStreams() throws IOException, JetStreamApiException {
+        try {
+            connection.jetStreamManagement(jetStream()).getStreams().stream()
+                    .map(StreamInfo::getConfiguration)
+                    .filter(stream -> !stream.getNoAck())
+                    .flatMap(stream -> stream.getSubjects().stream())
+                    .forEach(pattern -> stored.add(List.of(pattern.split("\\."))));
+        } catch (IOException | JetStreamApiException e) {
+            mayLook = !said.contains("Permissions Violation")
+                    && !(e instanceof JetStreamApiException known && known.getApiErrorCode() == NOT_FOR_ACCOUNT);
+            if (mayLook) {
+                throw e;
+            }
+        }
+        lookedNanos = System.nanoTime();
+    }
+
+    private static boolean matches(List<String> pattern, String[] tokens) {
+        for (int i = 0; i < Math.min(pattern.size(), tokens.length); i++) {
+            if (!pattern.get(i).equals("*") && !pattern.get(i).equals(tokens[i])) {
+                return pattern.get(i).equals(">");
+            }
+        }
+        return pattern.size() == tokens.length;
+    }
+
+    private void answered(Message answer, Inlet its) {
+        Parcel parcel = unanswered.get(answer.getSubject());
+        if (parcel == null) {
+            return;
+        }
+        if (answer.isStatusMessage()) {
+            its.fail(new IOException("no stream takes the subject " + parcel.note()));
+            return;
+        }
+        try {
+            new PublishAck(answer);
+            parcel.delivered();
+        } catch (JetStreamApiException e) {
+            if (NEVER.contains(e.getApiErrorCode())) {
+                parcel.refused(e.getErrorDescription());
+            } else {
+                its.fail(e);
+            }
+        } catch (IOException | RuntimeException e) {
+            // some subscriber has answered, and the stream is still to
+            return;
+        }
+        unanswered.remove(answer.getSubject());
+    }
+
+    /** A subject that the file names is waited for; one that a publisher has made up must not stop the others. */
+    @Override
+    public void errorOccurred(Connection which, String error) {
+        super.errorOccurred(which, error);
+        Matcher subject = FORBIDDEN.matcher(error);
+        if (subject.find()) {
+            unanswered.forEach((replyTo, parcel) -> {
+                if (subject.group(1).equals(parcel.note())
+                        && !entries.get(parcel.route()).subject.names().isEmpty()
+                        && unanswered.remove(replyTo, parcel)) {
+                    parcel.refused(error);
+                }
+            });
+        }
+    }
+
+    @Override
+    public void flush() throws TimeoutException, InterruptedException {
+        if (!unconfirmed.isEmpty()) {
+            connection.flush(site.timeout());
+            unconfirmed.forEach(Parcel::delivered);
+            unconfirmed.clear();
+        }
+    }
+}

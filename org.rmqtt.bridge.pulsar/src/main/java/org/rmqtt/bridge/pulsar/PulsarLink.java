@@ -1,0 +1,106 @@
+package org.rmqtt.bridge.pulsar;
+
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.pulsar.client.api.AuthenticationFactory;
+import org.apache.pulsar.client.api.ClientBuilder;
+import org.apache.pulsar.client.api.PulsarClient;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.SizeUnit;
+import org.rmqtt.bridge.Inlet;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.Table;
+
+/** A client of Pulsar, which connects again and sends again by itself. */
+abstract class PulsarLink implements Link {
+    static final String LOST = "the connection is lost";
+
+    final Site site;
+    PulsarClient client;
+    Inlet inlet;
+
+    PulsarLink(Site site) {
+        this.site = site;
+    }
+
+    /** A topic that this bridge has a right to ask about. */
+    abstract String someTopic();
+
+    @Override
+    public void open() throws Exception {
+        Table settings = site.settings();
+        int millis = (int) site.timeout().toMillis();
+        inlet = site.inlet();
+        ClientBuilder builder = PulsarClient.builder()
+                .serviceUrl(settings.text("servers"))
+                .ioThreads(1)
+                .listenerThreads(1)
+                .operationTimeout(millis, TimeUnit.MILLISECONDS)
+                .connectionTimeout(millis, TimeUnit.MILLISECONDS)
+                .maxBackoffInterval(
+                        Math.max(100, settings.duration("reconnect_interval").toMillis()), TimeUnit.MILLISECONDS)
+                .allowTlsInsecureConnection(settings.flag("allow_insecure_connection"))
+                .enableTlsHostnameVerification(settings.flag("tls_hostname_verification_enabled"));
+        // the window bounds what goes out, and a producer that is full would let later messages overtake
+        builder.memoryLimit(site.isEgress() ? 0 : 32, SizeUnit.MEGA_BYTES);
+        if (settings.has("cert_chain_file")) {
+            builder.tlsTrustCertsFilePath(
+                    site.file(settings.text("cert_chain_file")).toString());
+        }
+        switch (settings.text("auth.name")) {
+            case "token" -> builder.authentication(AuthenticationFactory.token(settings.text("auth.data")));
+            case "oauth2" ->
+                builder.authentication(
+                        "org.apache.pulsar.client.impl.auth.oauth2.AuthenticationOAuth2",
+                        oauth(settings.text("auth.data")));
+            default -> {}
+        }
+        client = builder.build();
+        await(client.getPartitionsForTopic(someTopic(), false)
+                .exceptionallyCompose(failure -> isMissing(failure)
+                        ? CompletableFuture.completedFuture(List.of())
+                        : CompletableFuture.failedFuture(failure)));
+    }
+
+    /** RMQTT's names as the Java client has them. */
+    private static String oauth(String data) {
+        return data.replace("\"issuer_url\"", "\"issuerUrl\"").replace("\"credentials_url\"", "\"privateKey\"");
+    }
+
+    <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
+        return future.get(site.timeout().plusSeconds(1).toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException || failure instanceof ExecutionException
+                ? cause(failure.getCause())
+                : failure;
+    }
+
+    /** Whether the server has answered, but has no such topic for this bridge. */
+    static boolean isMissing(Throwable failure) {
+        Throwable cause = cause(failure);
+        return cause instanceof PulsarClientException.TopicDoesNotExistException
+                || cause instanceof PulsarClientException.NotFoundException
+                || cause instanceof PulsarClientException.InvalidTopicNameException
+                || cause instanceof PulsarClientException.AuthorizationException;
+    }
+
+    @Override
+    public void close() throws Exception {
+        PulsarClient ending = client;
+        client = null;
+        if (ending != null) {
+            try {
+                ending.closeAsync().get(1, TimeUnit.SECONDS);
+            } catch (ExecutionException | TimeoutException e) {
+                ending.shutdown();
+            }
+        }
+    }
+}

@@ -1,0 +1,160 @@
+package org.rmqtt.bridge.pulsar;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.apache.pulsar.client.api.BatcherBuilder;
+import org.apache.pulsar.client.api.CompressionType;
+import org.apache.pulsar.client.api.Producer;
+import org.apache.pulsar.client.api.ProducerAccessMode;
+import org.apache.pulsar.client.api.PulsarClientException;
+import org.apache.pulsar.client.api.TypedMessageBuilder;
+import org.rmqtt.bridge.Inlet;
+import org.rmqtt.bridge.Labels;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.Table;
+
+/** A producer for each entry and topic. */
+final class PulsarOut extends PulsarLink {
+    private static final int MOST_PRODUCERS = 1024;
+    private static final Pattern UNFIT = Pattern.compile("[^\\w=.-]");
+    private static final List<ProducerAccessMode> MODES = List.of(
+            ProducerAccessMode.Shared,
+            ProducerAccessMode.Exclusive,
+            ProducerAccessMode.WaitForExclusive,
+            ProducerAccessMode.ExclusiveWithFencing);
+
+    private record Entry(Table table, Placeholders topic, Placeholders key, String ordering, Labels labels) {}
+
+    private record Target(int entry, String topic) {}
+
+    private final List<Entry> entries;
+    /** The one that was not used for the longest time first. */
+    private final Map<Target, Producer<byte[]>> producers = new LinkedHashMap<>(16, 0.75f, true);
+
+    PulsarOut(Site site) {
+        super(site);
+        entries = site.settings().entries().stream()
+                .map(entry -> new Entry(
+                        entry,
+                        new Placeholders(entry.text("remote.topic")),
+                        entry.text("remote.partition_key").equals("none")
+                                ? null
+                                : new Placeholders(entry.text("remote.partition_key")),
+                        entry.text(
+                                entry.has("remote.ordering_key") ? "remote.ordering_key" : "remote.ordering_key.type"),
+                        new Labels(entry)))
+                .toList();
+    }
+
+    @Override
+    String someTopic() {
+        return entries.isEmpty() ? "rmqtt" : entries.get(0).topic.fill(name -> "rmqtt");
+    }
+
+    @Override
+    public void begin() throws Exception {
+        producers.clear();
+        for (int i = 0; i < entries.size(); i++) {
+            if (entries.get(i).topic.names().isEmpty()) {
+                producer(new Target(i, entries.get(i).table.text("remote.topic")));
+            }
+        }
+    }
+
+    private Producer<byte[]> producer(Target target) throws Exception {
+        Producer<byte[]> producer = producers.get(target);
+        if (producer != null) {
+            return producer;
+        }
+        if (producers.size() >= MOST_PRODUCERS) {
+            Producer<byte[]> oldest =
+                    producers.remove(producers.keySet().iterator().next());
+            await(oldest.flushAsync().thenCompose(flushed -> oldest.closeAsync()));
+        }
+        Entry entry = entries.get(target.entry);
+        try {
+            producer = await(client.newProducer()
+                    .topic(target.topic)
+                    .producerName(site.clientName("producer_name_prefix") + ":" + target.entry)
+                    .sendTimeout(0, TimeUnit.SECONDS)
+                    .batcherBuilder(BatcherBuilder.KEY_BASED)
+                    .compressionType(CompressionType.valueOf(
+                            entry.table.text("remote.options.compression").toUpperCase(Locale.ROOT)))
+                    .accessMode(MODES.get(entry.table.number("remote.options.access_mode")))
+                    .createAsync());
+        } catch (ExecutionException e) {
+            // a topic that the file names is waited for; one that a publisher has made up must not stop the others
+            throw isMissing(e) && !entry.topic.names().isEmpty() ? new IllegalArgumentException(e) : e;
+        }
+        producers.put(target, producer);
+        return producer;
+    }
+
+    @Override
+    public boolean send(Parcel parcel) throws Exception {
+        Entry entry = entries.get(parcel.route());
+        TypedMessageBuilder<byte[]> message = producer(
+                        new Target(parcel.route(), entry.topic.fill(name -> UNFIT.matcher(parcel.value(name))
+                                .replaceAll("-"))))
+                .newMessage()
+                .value(parcel.payload())
+                .eventTime(parcel.message().createdMillis());
+        entry.labels.of(parcel, message::property);
+        if (entry.key != null) {
+            message.key(entry.key.fill(parcel::value));
+        }
+        if (!entry.ordering.equals("none")) {
+            message.orderingKey(orderingKey(entry, parcel).getBytes(UTF_8));
+        }
+        if (entry.table.has("remote.replicate_to")) {
+            message.replicationClusters(entry.table.texts("remote.replicate_to"));
+        }
+        Inlet its = inlet;
+        message.sendAsync().whenComplete((id, failure) -> {
+            if (failure == null) {
+                parcel.delivered();
+            } else if (cause(failure) instanceof PulsarClientException.InvalidMessageException
+                    || cause(failure) instanceof PulsarClientException.NotAllowedException) {
+                parcel.refused(Words.of(failure));
+            } else {
+                its.fail(failure);
+            }
+        });
+        return true;
+    }
+
+    private static String orderingKey(Entry entry, Parcel parcel) {
+        return switch (entry.ordering) {
+            case "clientid" -> parcel.value("clientid");
+            case "uuid" -> UUID.randomUUID().toString().replace("-", "");
+            default ->
+                ThreadLocalRandom.current()
+                        .ints(entry.table.number("remote.ordering_key.len"), 'a', 'z' + 1)
+                        .mapToObj(Character::toString)
+                        .collect(Collectors.joining());
+        };
+    }
+
+    @Override
+    public String trouble() {
+        return producers.values().stream().allMatch(Producer::isConnected) ? "" : LOST;
+    }
+
+    @Override
+    public boolean repeatsItself() {
+        return true;
+    }
+}

@@ -1,0 +1,2 @@
+/** Bridges to and from Apache Pulsar. */
+package org.rmqtt.bridge.pulsar;

@@ -1,0 +1,140 @@
+package org.rmqtt.bridge.reductstore;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import org.rmqtt.bridge.Labels;
+import org.rmqtt.bridge.Parcel;
+
+/**
+ * Writes batches to one entry. A record is known by its microsecond: it gets the one in which it was received, or the next
+ * that is free, and a record that is found there with its id is not written again.
+ */
+final class EntryWriter {
+    /** Each record is a header, and the server takes a hundred. */
+    private static final int MOST_RECORDS = 80;
+
+    private static final int MOST_BYTES = 4 << 20;
+    private static final int MOST_HEADER_CHARS = 32 << 10;
+    private static final Pattern NEVER = Pattern.compile("(400|413|422|431)\\b.*");
+
+    private record Item(Parcel parcel, byte[] payload, String header) {}
+
+    private final ReductLink link;
+    private final String path;
+    private final List<Item> waiting = new ArrayList<>();
+    private int bytes;
+    private int chars;
+    private long lastMicros;
+    /** Until a record has found a free place they go one by one, so that none gets before one that has to move on. */
+    private boolean isSearching = true;
+
+    EntryWriter(ReductLink link, String path) {
+        this.link = link;
+        this.path = path;
+    }
+
+    void add(Parcel parcel, Labels labels) throws IOException, InterruptedException {
+        byte[] payload = parcel.payload();
+        StringBuilder header = new StringBuilder()
+                .append(payload.length)
+                .append(',')
+                .append(Labels.escape(
+                        Objects.requireNonNullElse(parcel.contentType(), "application/octet-stream"), ",\""));
+        labels.of(parcel, (name, value) -> {
+            if (!name.isEmpty() && !value.isEmpty()) {
+                header.append(',')
+                        .append(Labels.escape(name, " \"(),/:;<=>?@[\\]{}"))
+                        .append('=')
+                        .append(Labels.escape(value, ",\"="));
+            }
+        });
+        if (header.length() > MOST_HEADER_CHARS) {
+            throw new IllegalArgumentException("its labels have more than 32 KB");
+        }
+        waiting.add(new Item(parcel, payload, header.toString()));
+        bytes += payload.length;
+        chars += header.length();
+        if (isSearching || waiting.size() == MOST_RECORDS || bytes > MOST_BYTES || chars > MOST_HEADER_CHARS) {
+            flush();
+        }
+    }
+
+    void flush() throws IOException, InterruptedException {
+        List<Item> left = List.copyOf(waiting);
+        waiting.clear();
+        bytes = 0;
+        chars = 0;
+        while (!left.isEmpty()) {
+            left = write(left);
+        }
+    }
+
+    /** Gives those whose microsecond another record has. */
+    private List<Item> write(List<Item> items) throws IOException, InterruptedException {
+        HttpRequest.Builder request = link.request(path + "/batch");
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        for (Item item : items) {
+            lastMicros = Math.max(
+                    lastMicros + 1,
+                    item.parcel.note() instanceof Long tried
+                            ? tried
+                            : 1000 * item.parcel.message().createdMillis());
+            item.parcel.note(lastMicros);
+            request.header("x-reduct-time-" + lastMicros, item.header);
+            body.writeBytes(item.payload);
+        }
+        HttpResponse<Void> answer =
+                link.call(request.POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())), 413, 431);
+        List<Item> displaced = new ArrayList<>();
+        for (Item item : items) {
+            if (answer.statusCode() == 200) {
+                if (!settle(
+                        item.parcel,
+                        answer.headers()
+                                .firstValue("x-reduct-error-" + item.parcel.note())
+                                .orElse(""))) {
+                    displaced.add(item);
+                }
+            } else if (items.size() == 1) {
+                item.parcel.refused(ReductLink.words(answer));
+            } else {
+                displaced.addAll(write(List.of(item)));
+            }
+        }
+        return displaced;
+    }
+
+    private boolean settle(Parcel parcel, String error) throws IOException, InterruptedException {
+        isSearching = error.startsWith("409");
+        if (isSearching && !isThere(parcel)) {
+            return false;
+        }
+        if (error.isEmpty() || isSearching) {
+            parcel.delivered();
+        } else if (NEVER.matcher(error).matches()) {
+            parcel.refused("the server says: " + error);
+        } else {
+            throw new IOException("the server says: " + error);
+        }
+        return true;
+    }
+
+    /** Not if the record is broken or half written, or if the token may not read. */
+    private boolean isThere(Parcel parcel) throws IOException, InterruptedException {
+        return link.call(
+                        link.request(path + "?ts=" + parcel.note()).method("HEAD", HttpRequest.BodyPublishers.noBody()),
+                        403,
+                        404,
+                        425,
+                        500)
+                .headers()
+                .allValues("x-reduct-label-" + Labels.ID)
+                .contains(parcel.id());
+    }
+}

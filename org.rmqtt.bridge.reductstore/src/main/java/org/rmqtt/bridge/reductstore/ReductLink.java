@@ -1,0 +1,130 @@
+package org.rmqtt.bridge.reductstore;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.rmqtt.bridge.Labels;
+import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.Table;
+
+/** The connection to a server, which has its buckets made and is asked now and then whether it is there. */
+final class ReductLink implements Link {
+    private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    private final Site site;
+    private final List<Labels> labels;
+    private final List<EntryWriter> writers = new ArrayList<>();
+    private HttpClient client;
+    private long heardNanos;
+
+    ReductLink(Site site) {
+        this.site = site;
+        labels = site.settings().entries().stream().map(Labels::new).toList();
+    }
+
+    @Override
+    public void open() throws Exception {
+        if (client == null) {
+            client = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .executor(Runnable::run)
+                    .sslContext(site.settings().flag("verify_ssl") ? site.tls("root_cert") : AnyServer.tls())
+                    .build();
+        }
+        call(request("info"));
+    }
+
+    @Override
+    public void begin() throws Exception {
+        Map<String, EntryWriter> byPath = new HashMap<>();
+        writers.clear();
+        for (Table entry : site.settings().entries()) {
+            String bucket = "b/" + entry.text("remote.bucket");
+            long quota = entry.size("remote.quota_size");
+            // it is there already, or the token may write to it and no more
+            call(
+                    request(bucket)
+                            .header("Content-Type", "application/json")
+                            .POST(HttpRequest.BodyPublishers.ofString(
+                                    quota == 0 ? "{}" : "{\"quota_type\":\"FIFO\",\"quota_size\":" + quota + "}")),
+                    409,
+                    403);
+            writers.add(byPath.computeIfAbsent(
+                    bucket + "/" + entry.text("remote.entry"), path -> new EntryWriter(this, path)));
+        }
+    }
+
+    HttpRequest.Builder request(String path) {
+        Table settings = site.settings();
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                URI.create(settings.text("servers").replaceFirst("/+$", "") + "/api/v1/" + path));
+        return settings.has("api_token")
+                ? request.header("Authorization", "Bearer " + settings.text("api_token"))
+                : request;
+    }
+
+    /** Fails unless the status is 200 or one of these. */
+    HttpResponse<Void> call(HttpRequest.Builder request, int... expected) throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<Void>> call =
+                client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding());
+        try {
+            HttpResponse<Void> answer = call.get(site.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            if (answer.statusCode() != 200
+                    && Arrays.stream(expected).noneMatch(status -> status == answer.statusCode())) {
+                throw new IOException(words(answer));
+            }
+            heardNanos = System.nanoTime();
+            return answer;
+        } catch (ExecutionException | TimeoutException e) {
+            throw new IOException(Words.of(e));
+        } finally {
+            call.cancel(true);
+        }
+    }
+
+    static String words(HttpResponse<Void> answer) {
+        return "the server says: " + answer.statusCode() + " "
+                + answer.headers().firstValue("x-reduct-error").orElse("");
+    }
+
+    @Override
+    public boolean send(Parcel parcel) throws IOException, InterruptedException {
+        writers.get(parcel.route()).add(parcel, labels.get(parcel.route()));
+        return true;
+    }
+
+    @Override
+    public void flush() throws IOException, InterruptedException {
+        for (EntryWriter writer : writers) {
+            writer.flush();
+        }
+    }
+
+    @Override
+    public String trouble() throws IOException, InterruptedException {
+        if (System.nanoTime() - heardNanos > ASK_NANOS) {
+            call(request("info"));
+        }
+        return "";
+    }
+
+    /** The client of Java 17 ends when nobody has it any more. */
+    @Override
+    public void close() {
+        writers.clear();
+    }
+}

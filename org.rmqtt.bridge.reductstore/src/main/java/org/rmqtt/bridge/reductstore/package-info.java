@@ -1,0 +1,2 @@
+/** The bridge to ReductStore, by its HTTP API. */
+package org.rmqtt.bridge.reductstore;

@@ -1,0 +1,367 @@
+package org.rmqtt.bridge;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
+import org.osgi.framework.BundleContext;
+import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.bridge.settings.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One bridge with its thread, which keeps the link open while it is this node's turn, and tries again with growing pauses. */
+final class Bridge implements BridgeControl {
+    /** A change of these needs no new connection. */
+    static final Set<String> LIVE = Set.of("paused", "dead_letter_topic", "forward_bridged", "reconnect_interval");
+
+    private static final Logger LOG = LoggerFactory.getLogger(Bridge.class);
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long FIRST_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long FINISH_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final long FINISH_STEP_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    /** A connection without messages has proved itself after this time. */
+    private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private static final long END_MILLIS = 4000;
+    private static final long TEST_SECONDS = 4;
+
+    private final BridgePlugin plugin;
+    private final Site site;
+    private final Outlet outlet;
+    /** Null if each node takes messages in, and none go out. */
+    private final Feed feed;
+
+    private final Thread thread;
+    private final long timeoutNanos;
+    private volatile State state = State.STANDBY;
+    private volatile boolean isEnding;
+    private volatile boolean isOpening;
+    private CompletableFuture<Void> test = CompletableFuture.completedFuture(null);
+
+    // of its thread
+    private Link link;
+    private boolean isOpen;
+    private long pauseNanos = FIRST_PAUSE_NANOS;
+    private long retryNanos = System.nanoTime();
+    private long lookNanos = retryNanos;
+    private long openedNanos;
+    private long answeredNanos;
+    private long looks;
+
+    Bridge(BridgePlugin plugin, BundleContext context, BrokerRuntime runtime, Table settings, Meters meters) {
+        this.plugin = plugin;
+        thread = thread(this::run, plugin.plugin() + "/" + settings.text("name"));
+        site = new Site(context, runtime, plugin.plugin(), settings, meters, () -> LockSupport.unpark(thread));
+        timeoutNanos = site.timeout().toNanos();
+        List<Route> routes = plugin.routes(settings);
+        FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
+        outlet = new Outlet(site, routes, queue.maxAge());
+        feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
+                ? null
+                : runtime.feed(queue, outlet::offer);
+        flow(false);
+        thread.start();
+    }
+
+    private Thread thread(Runnable task, String name) {
+        Thread made = new Thread(task, name);
+        made.setDaemon(true);
+        // clients look classes up by name, and one that is not found at the first use stays missing
+        made.setContextClassLoader(plugin.getClass().getClassLoader());
+        return made;
+    }
+
+    private FeedSettings queue(Table settings, List<Route> routes) {
+        boolean asRmqtt = settings.has("message_channel_capacity") && !settings.has("queue.max_messages");
+        return new FeedSettings(
+                site.name(),
+                routes.stream().map(Route::filter).collect(Collectors.toSet()),
+                routes.stream().filter(Route::withRetained).map(Route::filter).collect(Collectors.toSet()),
+                settings.number("max_inflight"),
+                settings.number(asRmqtt ? "message_channel_capacity" : "queue.max_messages"),
+                settings.size("queue.max_size"),
+                settings.duration("queue.max_age"),
+                settings.flag("on_every_node"));
+    }
+
+    Site site() {
+        return site;
+    }
+
+    CompletionStage<Void> ready() {
+        return feed == null ? CompletableFuture.completedFuture(null) : feed.ready();
+    }
+
+    private void flow(boolean flows) {
+        if (feed != null) {
+            feed.setPaused(!flows);
+        }
+    }
+
+    private Feed.Queue queue() {
+        return feed == null ? Feed.Queue.NONE : feed.queue();
+    }
+
+    private void run() {
+        while (!isEnding) {
+            try {
+                step();
+            } catch (Exception | LinkageError e) {
+                failed(e);
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        finish();
+    }
+
+    private void step() throws Exception {
+        if (outlet.sweep()) {
+            disconnect(true);
+        }
+        boolean isPaused = site.settings().flag("paused");
+        if (isPaused || feed != null && !feed.isHere()) {
+            finish();
+            if (!isPaused && link != null) {
+                // another node may use the session that the link has there
+                disconnect(true);
+            }
+            become(isPaused ? State.PAUSED : State.STANDBY, "");
+        } else if (!isOpen && System.nanoTime() - retryNanos >= 0) {
+            connect();
+        }
+        if (System.nanoTime() - lookNanos >= 0) {
+            lookNanos = System.nanoTime() + LOOK_NANOS;
+            look();
+        }
+        if (isOpen) {
+            outlet.send(link);
+            site.inlet().check();
+        }
+    }
+
+    private void connect() throws Exception {
+        if (state != State.DOWN) {
+            become(State.CONNECTING, "");
+        }
+        isOpening = true;
+        try {
+            ClusterView cluster = site.runtime().cluster().toCompletableFuture().get();
+            Trail.setCluster(cluster);
+            if (link == null) {
+                site.setNode(
+                        cluster.member() && feed != null && !site.settings().flag("on_every_node")
+                                ? 0
+                                : cluster.nodeId());
+                link = plugin.link(site);
+            }
+            isOpen = true;
+            link.open();
+            link.begin();
+        } finally {
+            isOpening = false;
+        }
+        openedNanos = System.nanoTime();
+        answeredNanos = openedNanos;
+        lookNanos = openedNanos;
+        flow(true);
+    }
+
+    private void look() throws Exception {
+        site.meters().sample();
+        if (feed != null && feed.isHere()) {
+            site.meters().queueHasDropped(queue().dropped());
+        }
+        if (looks++ % 10 == 0) {
+            site.runtime().cluster().thenAccept(Trail::setCluster);
+        }
+        if (!isOpen) {
+            return;
+        }
+        site.inlet().check();
+        long now = System.nanoTime();
+        boolean hasAnswer = outlet.takeAnswer();
+        if (hasAnswer || outlet.isEmpty()) {
+            answeredNanos = now;
+        }
+        if (hasAnswer || now - openedNanos > STEADY_NANOS) {
+            pauseNanos = FIRST_PAUSE_NANOS;
+        }
+        String trouble = link.trouble();
+        if (trouble.isEmpty() && now - answeredNanos > timeoutNanos) {
+            trouble =
+                    "the server has acknowledged nothing for " + site.settings().text("timeout");
+            if (!link.repeatsItself()) {
+                throw new IOException(trouble);
+            }
+        }
+        if (!trouble.isEmpty()) {
+            become(State.DOWN, trouble);
+        } else if (state != State.DOWN || answeredNanos == now) {
+            become(State.CONNECTED, "");
+        }
+    }
+
+    private void failed(Throwable cause) {
+        LOG.debug("bridge {} has failed: {}", site.name(), cause.getClass().getName());
+        if (!isEnding) {
+            site.meters().add(Meters.Count.FAILURES, 1);
+            become(State.DOWN, Words.of(cause));
+        }
+        disconnect(false);
+        pauseNanos = Math.min(
+                2 * pauseNanos, site.settings().duration("reconnect_interval").toNanos());
+        retryNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
+    }
+
+    private void become(State next, String trouble) {
+        if (next == State.DOWN) {
+            if (state != next) {
+                LOG.warn("bridge {} at {} is down and tries again: {}", site.name(), server(), trouble);
+            }
+            site.meters().trouble(trouble);
+        } else if (state != next && next != State.CONNECTING) {
+            LOG.info(
+                    "bridge {} at {} is {}",
+                    site.name(),
+                    server(),
+                    next == State.STANDBY ? "left to another node" : next.name().toLowerCase(Locale.ROOT));
+        }
+        state = next;
+    }
+
+    /** Gives what is under way a moment, so that it need not be sent again. */
+    private void finish() {
+        flow(false);
+        long deadline = System.nanoTime() + FINISH_NANOS;
+        boolean isWithdrawn = false;
+        try {
+            while (isOpen
+                    && state != State.DOWN
+                    && !isWithdrawn
+                    && !outlet.isEmpty()
+                    && System.nanoTime() - deadline < 0) {
+                outlet.send(link);
+                site.inlet().check();
+                LockSupport.parkNanos(FINISH_STEP_NANOS);
+                isWithdrawn = outlet.sweep();
+            }
+        } catch (Exception e) {
+            LOG.debug("bridge {} leaves messages for later: {}", site.name(), Words.of(e));
+        }
+        if (isOpen) {
+            disconnect(isWithdrawn);
+        }
+    }
+
+    private void disconnect(boolean forGood) {
+        flow(false);
+        if (isOpen) {
+            isOpen = false;
+            close(link, site);
+        }
+        link = forGood ? null : link;
+        outlet.rewind(forGood);
+    }
+
+    private static void close(Link link, Site site) {
+        // an interruption has done its work by now
+        Thread.interrupted();
+        try {
+            try {
+                site.inlet().endReading();
+            } finally {
+                link.close();
+            }
+        } catch (Exception | LinkageError e) {
+            LOG.debug("bridge {} is not closed in order: {}", site.name(), Words.of(e));
+        }
+        site.renewInlet();
+    }
+
+    /** Begins to end; any thread. */
+    void end() {
+        isEnding = true;
+        if (isOpening) {
+            thread.interrupt();
+        }
+        site.wake();
+    }
+
+    void awaitEnd() {
+        try {
+            thread.join(END_MILLIS);
+            thread.interrupt();
+            thread.join(END_MILLIS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        site.inlet().close();
+        if (feed != null) {
+            feed.close();
+        }
+    }
+
+    private String server() {
+        return Words.servers(site.settings().text(site.settings().has("server") ? "server" : "servers"));
+    }
+
+    @Override
+    public View view() {
+        Meters.Trouble last = site.meters().lastTrouble();
+        return new View(
+                plugin.plugin(),
+                site.settings().text("name"),
+                site.settings().path() + "paused",
+                server(),
+                state,
+                last.words(),
+                last.millis(),
+                site.meters().counters(),
+                site.meters().gauges(queue()));
+    }
+
+    @Override
+    public CompletionStage<Long> dropQueue() {
+        return feed == null ? CompletableFuture.completedFuture(0L) : feed.clear();
+    }
+
+    @Override
+    public synchronized CompletionStage<Void> test() {
+        if (test.isDone()) {
+            CompletableFuture<Void> result = new CompletableFuture<>();
+            Thread tester = thread(() -> test(result), site.name() + "-test");
+            test = result.orTimeout(TEST_SECONDS, TimeUnit.SECONDS).exceptionally(cause -> {
+                tester.interrupt();
+                throw new IllegalStateException(Words.of(cause));
+            });
+            tester.start();
+        }
+        return test;
+    }
+
+    private void test(CompletableFuture<Void> result) {
+        Site beside = site.forTest();
+        Link tried = null;
+        try {
+            tried = plugin.link(beside);
+            tried.open();
+            result.complete(null);
+        } catch (Exception | LinkageError e) {
+            result.completeExceptionally(e);
+        }
+        if (tried != null) {
+            close(tried, beside);
+        }
+    }
+}

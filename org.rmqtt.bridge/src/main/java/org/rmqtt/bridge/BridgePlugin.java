@@ -1,0 +1,162 @@
+package org.rmqtt.bridge;
+
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.bridge.settings.Schemas;
+import org.rmqtt.bridge.settings.Table;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A plug-in with bridges: starts, changes and ends them as its configuration says. A component extends it, and is
+ * registered as {@link Readiness} and {@link PluginFigures}.
+ */
+public abstract class BridgePlugin implements Readiness, PluginFigures {
+    private static final Logger LOG = LoggerFactory.getLogger(BridgePlugin.class);
+
+    /** With the name of a plug-in and a bracket, the filter of its Condition. */
+    public static final String STARTED = "(osgi.condition.id=" + PluginRegistry.CONDITION;
+
+    private record Running(Bridge bridge, ServiceRegistration<BridgeControl> registration) {}
+
+    private final String name;
+    private final Map<String, Running> running = new ConcurrentHashMap<>();
+
+    private BrokerRuntime runtime;
+
+    /** One of an RMQTT name. */
+    protected BridgePlugin(String name) {
+        this.name = name;
+    }
+
+    /** A link that is not open yet; on the thread that is going to use it. */
+    protected abstract Link link(Site site);
+
+    /** What goes out by a bridge. */
+    protected List<Route> routes(Table bridge) {
+        return name.contains("-egress-")
+                ? bridge.entries().stream().map(entry -> Route.of(entry, false)).toList()
+                : List.of();
+    }
+
+    /** Whether the other side gives each message to one of those who read, so that all nodes may. */
+    protected boolean isShared(Table bridge) {
+        return false;
+    }
+
+    /** The broker is there. */
+    @Reference
+    protected final void setRuntime(BrokerRuntime broker) {
+        runtime = broker;
+    }
+
+    /** Bridges whose settings are the same go on. With wrong settings all do. */
+    @Activate
+    @Modified
+    protected final synchronized void configure(BundleContext context, Map<String, Object> properties) {
+
+        Map<String, Table> wanted = new LinkedHashMap<>();
+        try {
+            Schemas.of(name).read(properties).usable().forEach(bridge -> wanted.put(bridge.text("name"), bridge));
+        } catch (IllegalArgumentException e) {
+            LOG.error("the bridges of {} stay as they are: {}", name, e.getMessage());
+            return;
+        }
+        Map<String, Meters> before =
+                end(site -> !wanted.containsKey(site.settings().text("name"))
+                        || !site.settings().equalsBut(wanted.get(site.settings().text("name")), Bridge.LIVE));
+        wanted.forEach((bridge, settings) -> {
+            if (running.containsKey(bridge)) {
+                Site site = running.get(bridge).bridge.site();
+                site.change(settings);
+                site.wake();
+            } else {
+                Bridge made = new Bridge(
+                        this, context, runtime, settings, before.getOrDefault(bridge, new Meters(name + "/" + bridge)));
+                running.put(bridge, new Running(made, context.registerService(BridgeControl.class, made, null)));
+            }
+        });
+        runtime.retireFeeds(name + "/");
+        CompletableFuture.allOf(running.values().stream()
+                        .map(each -> each.bridge.ready().toCompletableFuture())
+                        .toArray(CompletableFuture[]::new))
+                .thenRun(() -> LOG.info(
+                        "the settings of {} are in force: {}",
+                        name,
+                        wanted.isEmpty() ? "no bridge is enabled" : String.join(", ", wanted.keySet())));
+    }
+
+    /** The queues stay, and grow until the plug-in is back. */
+    @Deactivate
+    protected final synchronized void deactivate() {
+        end(site -> true);
+    }
+
+    private Map<String, Meters> end(Predicate<Site> which) {
+        Map<String, Running> ending = new HashMap<>(running);
+        ending.values().removeIf(each -> !which.test(each.bridge.site()));
+        ending.values().forEach(each -> each.bridge.end());
+        Map<String, Meters> meters = new HashMap<>();
+        ending.forEach((bridge, each) -> {
+            each.bridge.awaitEnd();
+            each.registration.unregister();
+            running.remove(bridge);
+            meters.put(bridge, each.bridge.site().meters());
+        });
+        return meters;
+    }
+
+    @Override
+    public final String plugin() {
+        return name;
+    }
+
+    /** Its feeds are open once it is there; no listener waits for the other side. */
+    @Override
+    public final CompletionStage<Void> ready() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public final Map<String, Long> counters() {
+        return sums(BridgeControl.View::counters);
+    }
+
+    @Override
+    public final Map<String, Long> gauges() {
+        return sums(view -> Map.of(
+                "queue_messages",
+                view.gauges().get("queue_messages"),
+                "queue_bytes",
+                view.gauges().get("queue_bytes"),
+                "down",
+                view.state() == BridgeControl.State.DOWN ? 1L : 0L));
+    }
+
+    private Map<String, Long> sums(Function<BridgeControl.View, Map<String, Long>> figures) {
+        String prefix = name.substring("rmqtt-".length()).replace('-', '.') + ".";
+        Map<String, Long> sums = new TreeMap<>();
+        running.values().forEach(each -> figures.apply(each.bridge.view())
+                .forEach((figure, value) -> sums.merge(prefix + figure, value, Long::sum)));
+        return sums;
+    }
+}

@@ -1,0 +1,223 @@
+package org.rmqtt.bridge;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.bridge.settings.Table;
+
+/** What one connection of a link says to the broker: messages, and that it has failed. Thread-safe. */
+public final class Inlet {
+    private static final CompletableFuture<Void> DONE = CompletableFuture.completedFuture(null);
+    private static final long FINISH_MILLIS = 2000;
+
+    /** Reads some messages and acknowledges them; it returns after a moment if there are none. */
+    @FunctionalInterface
+    public interface Reader {
+        /** Once. */
+        void read() throws Exception;
+    }
+
+    private final Site site;
+    private final long expirySeconds;
+    private final AtomicReference<Throwable> failure = new AtomicReference<>();
+    private final List<Thread> readers = new CopyOnWriteArrayList<>();
+    private volatile boolean isEnding;
+    private Publisher publisher;
+    private boolean isClosed;
+    private CompletableFuture<Void> last = DONE;
+
+    Inlet(Site site) {
+        this.site = site;
+        boolean takesIn = site.settings().schema().keys().stream()
+                .anyMatch(key -> key.name().equals("expiry_interval"));
+        this.expirySeconds =
+                takesIn ? site.settings().duration("expiry_interval").toSeconds() : 0;
+    }
+
+    /** The connection is of no use any more: the link is closed and opened again. */
+    public void fail(Throwable cause) {
+        if (failure.compareAndSet(null, cause)) {
+            site.wake();
+        }
+    }
+
+    boolean hasFailed() {
+        return failure.get() != null;
+    }
+
+    void check() throws ExecutionException {
+        if (hasFailed()) {
+            throw new ExecutionException(failure.get());
+        }
+    }
+
+    /** Lets a thread call a reader again and again; it has ended when the link is closed. */
+    public void keepReading(Reader reader) {
+        Thread thread = new Thread(
+                () -> {
+                    try {
+                        while (!isEnding) {
+                            reader.read();
+                        }
+                    } catch (Exception | LinkageError e) {
+                        fail(e);
+                    }
+                },
+                site.name() + "-" + readers.size());
+        thread.setDaemon(true);
+        readers.add(thread);
+        thread.start();
+    }
+
+    /** A message of the other side, of which no more is known so far. */
+    public Arrival arrival(String remoteTopic, byte[] payload, String clientId) {
+        return new Arrival(
+                remoteTopic,
+                payload,
+                new Origin(Origin.Kind.BRIDGE, site.runtime().nodeId(), clientId, null, null));
+    }
+
+    /** Publishes a message. One that cannot be one is refused, and one that has come back is left out. */
+    public void take(Arrival arrival, String topic, QoS qos, boolean retain) {
+        try {
+            Message message = arrival.message(topic, qos, retain, expirySeconds);
+            if (Trail.isEcho(message) || site.trail().hasPassed(message)) {
+                site.meters().add(Meters.Count.LOOPED, 1);
+                return;
+            }
+            publish(site.trail().mark(message), arrival.delay()).thenRun(() -> {
+                site.meters().add(Meters.Count.RECEIVED, 1);
+                site.meters().waited(message.createdMillis());
+            });
+        } catch (IllegalArgumentException e) {
+            refuse(arrival, Words.of(e));
+        }
+    }
+
+    /** Publishes as an entry says, or else as the headers do, or else with QoS 1; and waits if the broker is busy. */
+    public void take(Arrival arrival, Table entry, String topic) throws InterruptedException, ExecutionException {
+        if (arrival.payload().length > 0 || entry.flag("local.allow_empty_forward")) {
+            take(
+                    arrival,
+                    topic,
+                    entry.has("local.qos")
+                            ? QoS.of(entry.number("local.qos"))
+                            : arrival.qos().orElse(QoS.AT_LEAST_ONCE),
+                    entry.has("local.retain")
+                            ? entry.flag("local.retain")
+                            : arrival.retain().orElse(false));
+        }
+        awaitRoom();
+    }
+
+    /** A message is of no use. */
+    public void refuse(Arrival arrival, String why) {
+        site.meters().add(Meters.Count.REFUSED, 1);
+        deadLetter(arrival.raw(), why);
+    }
+
+    CompletableFuture<Void> deadLetter(Message message, String why) {
+        site.meters()
+                .complain("a message of " + Words.line(message.topic()) + " cannot be delivered: " + Words.line(why));
+        String topic = site.settings().text("dead_letter_topic");
+        if (topic.isEmpty() || topic.equals(message.topic())) {
+            return DONE;
+        }
+        MessageProperties had = message.properties();
+        List<UserProperty> users = new ArrayList<>(List.of(
+                new UserProperty("bridge", site.name()),
+                new UserProperty("topic", message.topic()),
+                new UserProperty("reason", Words.line(why)),
+                new UserProperty(Trail.NAME, site.trail().extend(message))));
+        had.userProperties().stream()
+                .filter(user -> !user.name().equals(Trail.NAME))
+                .forEach(users::add);
+        Origin from = message.origin();
+        return publish(
+                new Message(
+                        topic,
+                        message.payload(),
+                        QoS.AT_LEAST_ONCE,
+                        false,
+                        new MessageProperties(
+                                had.payloadIsUtf8(),
+                                MessageProperties.NO_EXPIRY,
+                                had.contentType(),
+                                had.responseTopic(),
+                                had.correlationData(),
+                                users),
+                        new Origin(
+                                Origin.Kind.SYSTEM,
+                                site.runtime().nodeId(),
+                                from.clientId(),
+                                from.username(),
+                                from.remoteAddress()),
+                        System.currentTimeMillis()),
+                Duration.ZERO);
+    }
+
+    private synchronized CompletableFuture<Void> publish(Message message, Duration delay) {
+        if (isClosed) {
+            last = CompletableFuture.failedFuture(new IllegalStateException("the connection has ended"));
+        } else {
+            publisher = publisher == null ? site.runtime().publisher(site.name()) : publisher;
+            last = publisher.publish(message, delay).toCompletableFuture();
+            last.exceptionally(cause -> {
+                fail(cause);
+                return null;
+            });
+        }
+        return last;
+    }
+
+    /** Completes when the broker has, as PUBACK means it, all that was taken so far: then the other side may be told. */
+    public synchronized CompletableFuture<Void> taken() {
+        return last;
+    }
+
+    /** Whether no more should be read before {@link #taken} completes. */
+    public synchronized boolean isBusy() {
+        return publisher != null && publisher.isBusy();
+    }
+
+    /** Waits for that. */
+    public void awaitRoom() throws InterruptedException, ExecutionException {
+        if (isBusy()) {
+            taken().get();
+        }
+    }
+
+    /** Gives the readers a moment to acknowledge what they have. */
+    void endReading() throws InterruptedException {
+        isEnding = true;
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(FINISH_MILLIS);
+        try {
+            for (Thread reader : readers) {
+                TimeUnit.NANOSECONDS.timedJoin(reader, deadline - System.nanoTime());
+            }
+        } finally {
+            readers.forEach(Thread::interrupt);
+        }
+        for (Thread reader : readers) {
+            reader.join(FINISH_MILLIS);
+        }
+    }
+
+    synchronized void close() {
+        isClosed = true;
+        if (publisher != null) {
+            publisher.close();
+        }
+    }
+}

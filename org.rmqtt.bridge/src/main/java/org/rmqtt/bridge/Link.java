@@ -1,0 +1,40 @@
+package org.rmqtt.bridge;
+
+/**
+ * The way to another system. One thread calls it, which may block and may be interrupted. After a failure the link is
+ * closed, opened again, and given what was not answered, in the same order; if any of that is not wanted any more, a new
+ * link is made.
+ */
+public interface Link {
+    /** Connects; a test of the connection does no more than this. */
+    void open() throws Exception;
+
+    /** Begins to take messages in. */
+    default void begin() throws Exception {}
+
+    /**
+     * Sends a message, and tells the parcel what has become of it, now or later.
+     *
+     * @return false if it cannot be sent now; it is offered again, and nothing else before
+     * @throws IllegalArgumentException if it can never be sent; the message says why
+     */
+    default boolean send(Parcel parcel) throws Exception {
+        throw new UnsupportedOperationException("nothing goes out by this link");
+    }
+
+    /** Nothing more comes for the moment. */
+    default void flush() throws Exception {}
+
+    /** Asked a few times a second: what keeps it from working although it stays open; empty if nothing does. */
+    default String trouble() throws Exception {
+        return "";
+    }
+
+    /** Whether its library sends again without duplicates, so that it is not closed if answers fail to come. */
+    default boolean repeatsItself() {
+        return false;
+    }
+
+    /** Ends the connection, also one that is half made. */
+    void close() throws Exception;
+}

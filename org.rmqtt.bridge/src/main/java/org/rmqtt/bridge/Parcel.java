@@ -1,0 +1,112 @@
+package org.rmqtt.bridge;
+
+import java.util.Objects;
+import org.rmqtt.api.mqtt.Message;
+
+/** One message on its way out by one route. What has become of it may be told on any thread; the first word counts. */
+public final class Parcel {
+    final Outlet.Load load;
+    /** The place of the message in its batch. */
+    final int place;
+
+    private final Message message;
+    private final int index;
+    private final Route route;
+    /** Guarded by the load. */
+    boolean isAnswered;
+
+    boolean wasSent;
+    private volatile Object note;
+
+    Parcel(Outlet.Load load, int place, Message message, int index, Route route) {
+        this.load = load;
+        this.place = place;
+        this.message = message;
+        this.index = index;
+        this.route = route;
+    }
+
+    /** The message as it was published. */
+    public Message message() {
+        return message;
+    }
+
+    /** The place of its route among those of the bridge. */
+    public int route() {
+        return index;
+    }
+
+    /** The topic without the levels that are skipped. */
+    public String topic() {
+        return skip(route.skipLevels());
+    }
+
+    private String skip(int levels) {
+        int from = 0;
+        for (int i = 0; i < levels; i++) {
+            from = message.topic().indexOf('/', from) + 1;
+            if (from == 0) {
+                return "";
+            }
+        }
+        return message.topic().substring(from);
+    }
+
+    /** The payload, in its envelope if it has one. */
+    public byte[] payload() {
+        return route.isJson() ? Envelope.of(this) : message.payload();
+    }
+
+    /** The content type of that, or null. */
+    public String contentType() {
+        return route.isJson() ? "application/json" : message.properties().contentType();
+    }
+
+    /** What tells it from all others, and is the same when it is sent again by whatever node. */
+    public String id() {
+        return Long.toHexString(message.createdMillis()) + "-" + Long.toHexString(message.number()) + "-" + index;
+    }
+
+    /** The bridges that it has come through, with this one; the value of {@link Trail#NAME}. */
+    public String trail() {
+        return load.trail().extend(message);
+    }
+
+    /** The value of a placeholder. */
+    public String value(String placeholder) {
+        return switch (placeholder) {
+            case "local.topic" -> topic();
+            case "clientid" -> Objects.requireNonNullElse(message.origin().clientId(), "");
+            case "username" -> Objects.requireNonNullElse(message.origin().username(), "undefined");
+            case "node" -> Long.toString(message.origin().nodeId());
+            default ->
+                skip(Integer.parseInt(placeholder.substring("level.".length())) - 1)
+                        .split("/", 2)[0];
+        };
+    }
+
+    /** What the link has noted at an earlier try, or null. */
+    public Object note() {
+        return note;
+    }
+
+    /** Notes something for the next try. */
+    public void note(Object newNote) {
+        note = newNote;
+    }
+
+    /** The other side has it. */
+    public void delivered() {
+        load.settle(this, Meters.Count.SENT);
+    }
+
+    /** It has been at the other side already. */
+    public void looped() {
+        load.settle(this, Meters.Count.LOOPED);
+    }
+
+    /** The other side is never going to take it. */
+    public void refused(String why) {
+        load.refuse(this, why);
+    }
+}

@@ -1,0 +1,48 @@
+package org.rmqtt.bridge;
+
+import java.net.ConnectException;
+import java.net.SocketTimeoutException;
+import java.net.UnknownHostException;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.Objects;
+import java.util.concurrent.TimeoutException;
+
+/** Failures in words for operators. */
+public final class Words {
+    private static final int LONGEST = 300;
+
+    private Words() {}
+
+    /** What has gone wrong, in one line and without credentials. */
+    public static String of(Throwable failure) {
+        String words = "";
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            String message = Objects.requireNonNullElse(cause.getMessage(), "");
+            if (cause instanceof UnknownHostException || cause instanceof UnresolvedAddressException) {
+                return "the name of the server is not known";
+            }
+            if (message.contains("Connection refused")) {
+                return "nothing listens at that address";
+            }
+            if (message.contains("unable to find valid certification path")) {
+                return "the certificate of the server is not from an authority that is trusted";
+            }
+            if (cause instanceof TimeoutException || cause instanceof SocketTimeoutException) {
+                return "the server does not answer";
+            }
+            words = !message.isEmpty()
+                    ? message
+                    : cause instanceof ConnectException ? "nothing listens at that address" : words;
+        }
+        return line(words.isEmpty() ? failure.getClass().getSimpleName() : words.replaceAll("(?<=://)\\S*@", ""));
+    }
+
+    /** Addresses with commas between them, without their credentials. */
+    static String servers(String servers) {
+        return servers.replaceAll("(^|,)(\\s*[\\w+]+://)?[^,]*@", "$1$2");
+    }
+
+    static String line(String text) {
+        return (text.length() > LONGEST ? text.substring(0, LONGEST) + "..." : text).replaceAll("\\p{Cntrl}", " ");
+    }
+}

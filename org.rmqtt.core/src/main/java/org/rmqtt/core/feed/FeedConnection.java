@@ -1,0 +1,309 @@
+package org.rmqtt.core.feed;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.packet.Disconnect;
+import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.Property;
+import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.api.packet.PubAck;
+import org.rmqtt.api.packet.SubAck;
+import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.Unsubscribe;
+import org.rmqtt.core.client.InnerConnection;
+import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.session.FeedQueue;
+import org.rmqtt.core.state.BrokerState;
+
+/** The connection to one queue of a feed: makes batches of what the session sends, and PUBACKs of acknowledgements. */
+final class FeedConnection extends InnerConnection {
+    private static final int BATCH = 256;
+    private static final long WINDOW_BYTES = 8L << 20;
+    private static final Duration LEAST_EXPIRY = Duration.ofDays(1);
+
+    private final FeedSettings settings;
+    private final Consumer<Feed.Batch> reader;
+    private final Runnable whenChanged;
+    /** What is not acknowledged, the oldest first. */
+    private final Set<Part> parts = new LinkedHashSet<>();
+
+    private Part filling;
+    private int messages;
+    private long bytes;
+    private boolean isFlowing;
+    private boolean isAsking;
+    private volatile boolean isSubscribed;
+    private volatile Feed.Queue queue;
+
+    private final class Part implements Feed.Batch {
+        final List<Message> all = new ArrayList<>();
+        int[] packetIds = new int[8];
+        int cursor;
+        volatile boolean isDropped;
+
+        @Override
+        public List<Message> messages() {
+            return Collections.unmodifiableList(all);
+        }
+
+        @Override
+        public void acknowledge(int count) {
+            Objects.checkIndex(count, all.size() + 1);
+            if (!isWithdrawn()) {
+                onLoop(() -> {
+                    advance(count);
+                    goOn();
+                });
+            }
+        }
+
+        void advance(int count) {
+            // the window opens afterwards, so that the session sends a batch and not one for each
+            boolean wasFlowing = isFlowing;
+            isFlowing = false;
+            for (; cursor < count; cursor++) {
+                messages--;
+                bytes -= FeedQueue.bytesOf(all.get(cursor));
+                if (packetIds[cursor] != 0) {
+                    say(new PubAck(packetIds[cursor], ReasonCode.SUCCESS, PropertySet.NONE));
+                }
+            }
+            isFlowing = wasFlowing;
+            if (cursor == all.size()) {
+                parts.remove(this);
+            }
+        }
+
+        @Override
+        public boolean isWithdrawn() {
+            return isDropped || isClosed();
+        }
+    }
+
+    /** Connects; this and all that follows up to {@link #connected} on any thread. */
+    FeedConnection(
+            SessionLoop loop,
+            LoopContexts gate,
+            String clientId,
+            FeedSettings settings,
+            Consumer<Feed.Batch> reader,
+            Runnable whenChanged) {
+        super(loop, settings.window(), settings.maxMessages());
+        this.settings = settings;
+        this.reader = reader;
+        this.whenChanged = whenChanged;
+        long seconds = Math.min(
+                BrokerState.NEVER_EXPIRES,
+                Math.max(LEAST_EXPIRY.toSeconds(), settings.maxAge().toSeconds()));
+        connect(gate, new Connect(MqttVersion.V5, clientId, false, 0, null, null, null, expiry(seconds)));
+    }
+
+    private static PropertySet expiry(long seconds) {
+        return PropertySet.builder()
+                .set(Property.SESSION_EXPIRY_INTERVAL, seconds)
+                .build();
+    }
+
+    /** Subscribes, unless that is done or under way. */
+    void subscribe() {
+        onLoop(() -> {
+            if (!isSubscribed()) {
+                ask(new Subscribe(
+                        1,
+                        settings.filters().stream()
+                                .map(filter -> new Subscribe.Entry(
+                                        filter,
+                                        new SubscriptionOptions(
+                                                QoS.AT_LEAST_ONCE,
+                                                false,
+                                                true,
+                                                settings.retained().contains(filter) ? 0 : 2,
+                                                0)))
+                                .toList(),
+                        PropertySet.NONE));
+            }
+        });
+    }
+
+    void unsubscribe(List<String> filters) {
+        if (!filters.isEmpty()) {
+            onLoop(() -> {
+                isSubscribed &= Collections.disjoint(filters, settings.filters());
+                ask(new Unsubscribe(1, filters, PropertySet.NONE));
+            });
+        }
+    }
+
+    private void ask(MqttPacket packet) {
+        if (isConnected() && !isAsking) {
+            isAsking = true;
+            say(packet);
+        }
+    }
+
+    boolean isSubscribed() {
+        return isConnected() && (isSubscribed || settings.filters().isEmpty());
+    }
+
+    /** Says whether batches may come, and looks at the queue. */
+    void flow(boolean flows) {
+        onLoop(() -> {
+            if (isConnected()) {
+                isFlowing = flows;
+                goOn();
+                look();
+            }
+        });
+    }
+
+    private void look() {
+        Feed.Queue waiting = session().outbound().feed().view();
+        long oldest = parts.stream()
+                .mapToLong(part -> part.all.get(part.cursor).createdMillis())
+                .findFirst()
+                .orElse(waiting.oldestMillis());
+        // the session knows nothing of those with QoS 0 that are under way
+        long unknown = parts.stream()
+                .mapToLong(part -> Arrays.stream(part.packetIds, part.cursor, part.all.size())
+                        .filter(id -> id == 0)
+                        .count())
+                .sum();
+        queue = new Feed.Queue(waiting.messages() + unknown, waiting.bytes() + bytes, oldest, waiting.dropped());
+    }
+
+    Feed.Queue queue() {
+        return queue == null || isClosed() ? Feed.Queue.NONE : queue;
+    }
+
+    CompletionStage<Long> clear() {
+        CompletableFuture<Long> done = new CompletableFuture<>();
+        onLoop(() -> {
+            long count = 0;
+            if (isConnected()) {
+                boolean wasFlowing = isFlowing;
+                isFlowing = false;
+                count = messages;
+                filling = null;
+                for (Part part : List.copyOf(parts)) {
+                    part.isDropped = true;
+                    part.advance(part.all.size());
+                }
+                count = session().outbound().feed().clear((int) count);
+                isFlowing = wasFlowing;
+                look();
+            }
+            done.complete(count);
+        });
+        return done;
+    }
+
+    /** Leaves the session to whoever comes next. */
+    void release() {
+        disconnect(PropertySet.NONE);
+    }
+
+    /** Ends the session, unless it holds something. */
+    void endIfEmpty() {
+        onLoop(() -> {
+            if (isConnected()) {
+                look();
+                if (queue.messages() == 0) {
+                    say(new Disconnect(ReasonCode.SUCCESS, expiry(0)));
+                }
+            }
+        });
+    }
+
+    @Override
+    protected void connected() {
+        session().outbound().feed().bound(settings.maxBytes(), settings.maxAge());
+        look();
+        whenChanged.run();
+    }
+
+    @Override
+    protected void answered(MqttPacket packet) {
+        isAsking = false;
+        if (packet instanceof SubAck answer && answer.reasons().stream().noneMatch(ReasonCode::isError)) {
+            isSubscribed = true;
+            whenChanged.run();
+        }
+    }
+
+    @Override
+    protected void closed() {
+        parts.clear();
+    }
+
+    @Override
+    public boolean publish(
+            Message message,
+            SharedFrames shared,
+            QoS qos,
+            boolean retain,
+            boolean dup,
+            int packetId,
+            int[] subscriptionIds) {
+        if (filling == null || filling.all.size() == BATCH) {
+            Part next = new Part();
+            filling = next;
+            parts.add(next);
+            onLoop(() -> handOver(next));
+        }
+        int place = filling.all.size();
+        if (place == filling.packetIds.length) {
+            filling.packetIds = Arrays.copyOf(filling.packetIds, 2 * place);
+        }
+        filling.packetIds[place] = packetId;
+        filling.all.add(message);
+        messages++;
+        bytes += FeedQueue.bytesOf(message);
+        return true;
+    }
+
+    private void handOver(Part part) {
+        if (filling == part) {
+            filling = null;
+        }
+        try {
+            if (!part.isWithdrawn()) {
+                reader.accept(part);
+            }
+        } catch (RuntimeException | LinkageError e) {
+            session().context().services().hooks().failed("the reader of " + settings.name(), e);
+            // all that it has not acknowledged comes again, in order
+            say(new Disconnect(ReasonCode.SUCCESS));
+        }
+    }
+
+    @Override
+    public boolean isWritable() {
+        return isFlowing && messages < settings.window() && bytes < WINDOW_BYTES;
+    }
+
+    /** It says nothing that would have to wait. */
+    @Override
+    public void pauseReading() {}
+
+    @Override
+    public void resumeReading() {}
+}

@@ -1,0 +1,255 @@
+package org.rmqtt.core.feed;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.cluster.Cluster;
+import org.rmqtt.core.session.InnerIds;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.ClientRecord;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The feeds and publishers of a node. It looks at the shared state four times a second while there is a feed, and lets
+ * each act on it. Any thread may call; what it keeps is confined to the first loop.
+ */
+public final class Feeds {
+    /** A common queue that has been vacant for so many looks is not open on any node. */
+    static final int ABANDONED_LOOKS = 40;
+
+    private static final Logger LOG = LoggerFactory.getLogger(Feeds.class);
+    private static final long LOOK_MILLIS = 250;
+    private static final long PATIENCE_SECONDS = 5;
+
+    private final long self;
+    private final List<SessionLoop> loops;
+    private final SessionLoop loop;
+    private final LoopContexts gate;
+    private final Cluster cluster;
+    private final Map<String, NodeFeed> open = new ConcurrentHashMap<>();
+    private final Map<String, Retiring> retiring = new HashMap<>();
+    private final AtomicLong made = new AtomicLong();
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
+    /** Not null while the node leaves its cluster. */
+    private volatile CompletableFuture<Void> leaving;
+
+    private boolean isLooking;
+    private boolean isPoked;
+    private boolean isTicking;
+    private boolean hasTicked;
+
+    private record Retiring(String name, Seat seat, boolean isCommon) {}
+
+    /** Nothing connects before {@link #begin}. */
+    public Feeds(long self, List<SessionLoop> loops, LoopContexts gate, Cluster cluster) {
+        this.self = self;
+        this.loops = loops;
+        this.loop = loops.get(0);
+        this.gate = gate;
+        this.cluster = cluster;
+    }
+
+    /** The node has what was stored, and its cluster; waits a little until the feeds are subscribed. */
+    public void begin() {
+        begun.complete(null);
+        poke();
+        await(
+                CompletableFuture.allOf(open.values().stream()
+                        .map(feed -> feed.ready().toCompletableFuture())
+                        .toArray(CompletableFuture[]::new)),
+                "the listeners open");
+    }
+
+    /** Lets the node leave its cluster, once the common queues are left to the others and its own are subscribed. */
+    public void leave(Runnable cluster) {
+        CompletableFuture<Void> apart = new CompletableFuture<>();
+        leaving = apart;
+        try {
+            if (begun.isDone() && !open.isEmpty()) {
+                poke();
+                await(apart, "the node leaves its cluster");
+            }
+            cluster.run();
+        } finally {
+            leaving = null;
+        }
+    }
+
+    private static void await(CompletableFuture<Void> done, String what) {
+        try {
+            done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            LOG.warn("{} although not all feeds of plug-ins are subscribed yet", what);
+        }
+    }
+
+    private SessionLoop someLoop(long number) {
+        return loops.get((int) (number % loops.size()));
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public Publisher publisher(String name) {
+        long number = made.incrementAndGet();
+        InnerPublisher publisher = new InnerPublisher(someLoop(number));
+        begun.thenRun(() -> publisher.open(gate, InnerIds.publisher(self, name, number)));
+        return publisher;
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        NodeFeed feed = new NodeFeed(this, self, settings, reader);
+        if (open.putIfAbsent(settings.name(), feed) != null) {
+            throw new IllegalStateException("the feed " + settings.name() + " is open already");
+        }
+        poke();
+        return feed;
+    }
+
+    Seat seat(String clientId, FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return new Seat(
+                clientId,
+                self,
+                id -> new FeedConnection(someLoop(made.incrementAndGet()), gate, id, settings, reader, this::poke));
+    }
+
+    void closed(String name, NodeFeed feed) {
+        if (open.remove(name, feed)) {
+            loop.execute(() -> feed.seats().forEach(Seat::release));
+        }
+    }
+
+    /** See {@code BrokerRuntime}. */
+    public void retire(String prefix) {
+        begun.thenCompose(nothing -> cluster.read(state -> subscribed(state, prefix)))
+                .thenAcceptAsync(
+                        found -> {
+                            found.forEach(each -> retiring.putIfAbsent(each.seat.clientId(), each));
+                            poke();
+                        },
+                        loop);
+    }
+
+    private List<Retiring> subscribed(BrokerState state, String prefix) {
+        List<Retiring> found = new ArrayList<>();
+        for (long node : new long[] {0, self}) {
+            String start = InnerIds.feed(node, prefix);
+            for (ClientRecord client : state.clients()) {
+                if (client.clientId().startsWith(start)) {
+                    String name = client.clientId().substring(start.length() - prefix.length());
+                    FeedSettings same = new FeedSettings(
+                            name,
+                            Set.of(),
+                            Set.of(),
+                            1,
+                            Math.max(1, client.maxQueue()),
+                            Long.MAX_VALUE,
+                            Duration.ofSeconds(Math.max(1, client.expirySeconds())),
+                            false);
+                    found.add(new Retiring(name, seat(client.clientId(), same, batch -> {}), node == 0));
+                }
+            }
+        }
+        return found;
+    }
+
+    /** Something has changed that should not wait for the next look. */
+    public void poke() {
+        loop.execute(this::look);
+    }
+
+    private void tick() {
+        isTicking = false;
+        hasTicked = true;
+        look();
+    }
+
+    private void look() {
+        if (!begun.isDone() || open.isEmpty() && retiring.isEmpty()) {
+            return;
+        }
+        if (!isTicking) {
+            isTicking = true;
+            loop.schedule(this::tick, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        isPoked = isLooking;
+        if (isLooking) {
+            return;
+        }
+        isLooking = true;
+        List<NodeFeed> feeds = List.copyOf(open.values());
+        List<Retiring> ending = List.copyOf(retiring.values());
+        List<Seat> seats = Stream.concat(
+                        feeds.stream().flatMap(NodeFeed::seats), ending.stream().map(Retiring::seat))
+                .toList();
+        boolean isMember = cluster.isMember();
+        cluster.read(state -> Sight.of(state, self, seats))
+                .whenCompleteAsync(
+                        (sight, failure) -> {
+                            isLooking = false;
+                            if (sight != null && isMember == cluster.isMember()) {
+                                act(sight, isMember, feeds, ending);
+                            }
+                            if (isPoked) {
+                                poke();
+                            }
+                        },
+                        loop);
+    }
+
+    private record Sight(Map<Seat, Seat.Seen> seats, int rank) {
+        static Sight of(BrokerState state, long self, List<Seat> seats) {
+            return new Sight(
+                    seats.stream()
+                            .collect(Collectors.toMap(
+                                    seat -> seat, seat -> Seat.Seen.of(state.client(seat.clientId())))),
+                    (int) state.nodes().stream()
+                            .filter(node -> node.id() < self)
+                            .count());
+        }
+    }
+
+    private void act(Sight sight, boolean isMember, List<NodeFeed> feeds, List<Retiring> ending) {
+        sight.seats.forEach((seat, seen) -> seat.see(seen, hasTicked));
+        hasTicked = false;
+        for (Retiring each : ending) {
+            if (isRetired(each, isMember)) {
+                each.seat.release();
+                retiring.remove(each.seat.clientId());
+            }
+        }
+        CompletableFuture<Void> apart = leaving;
+        feeds.forEach(feed -> feed.act(isMember, apart != null && isMember, sight.rank));
+        if (apart != null && (!isMember || feeds.stream().allMatch(NodeFeed::isApart))) {
+            apart.complete(null);
+        }
+    }
+
+    private boolean isRetired(Retiring queue, boolean isMember) {
+        Seat seat = queue.seat;
+        if (open.containsKey(queue.name) || !seat.exists() || seat.isElsewhere()) {
+            return true;
+        }
+        seat.takeAfter(queue.isCommon && isMember ? ABANDONED_LOOKS : 0);
+        return seat.retire();
+    }
+}

@@ -1,0 +1,161 @@
+package org.rmqtt.core.feed;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.core.client.InnerConnection;
+import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.session.FeedQueue;
+
+/**
+ * A publisher with a clean session. It speaks MQTT 3.1.1, where a full disk makes a client wait; a refusal would let later
+ * messages overtake.
+ */
+final class InnerPublisher extends InnerConnection implements Publisher {
+    private static final int BUSY_MESSAGES = 4096;
+    private static final long BUSY_BYTES = 8L << 20;
+    private static final int MOST_MESSAGES = 32_768;
+    private static final long MOST_BYTES = 256L << 20;
+    private static final int IN_A_TURN = 256;
+
+    private record Waiting(Message message, long delaySeconds, CompletableFuture<Void> done) {}
+
+    private final Queue<Waiting> unsent = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger messages = new AtomicInteger();
+    private final AtomicLong bytes = new AtomicLong();
+    private final AtomicBoolean isCalled = new AtomicBoolean();
+    private volatile boolean isEnding;
+    private final Queue<Waiting> sent = new ArrayDeque<>();
+    private boolean isHeld;
+    private int packetId;
+
+    InnerPublisher(SessionLoop loop) {
+        super(loop, 1, 1);
+    }
+
+    void open(LoopContexts gate, String clientId) {
+        connect(gate, new Connect(MqttVersion.V3_1_1, clientId, true, 0, null, null, null, PropertySet.NONE));
+    }
+
+    @Override
+    public CompletionStage<Void> publish(Message message, Duration delay) {
+        if (!Topics.isValidName(message.topic())) {
+            throw new IllegalArgumentException("its topic is empty, too long, or has a wildcard");
+        }
+        if (!isEnding && (messages.get() >= MOST_MESSAGES || bytes.get() >= MOST_BYTES)) {
+            close();
+        }
+        if (isEnding) {
+            return CompletableFuture.failedFuture(refusal());
+        }
+        Waiting waiting = new Waiting(message, delay.toSeconds(), new CompletableFuture<>());
+        messages.incrementAndGet();
+        bytes.addAndGet(FeedQueue.bytesOf(message));
+        unsent.add(waiting);
+        call();
+        return waiting.done;
+    }
+
+    private static Exception refusal() {
+        return new IllegalStateException("the broker takes no messages from this publisher now");
+    }
+
+    private void call() {
+        if (isCalled.compareAndSet(false, true)) {
+            onLoop(this::sendSome);
+        }
+    }
+
+    private void sendSome() {
+        isCalled.set(false);
+        for (int i = 0; isConnected() && !isHeld && !unsent.isEmpty(); i++) {
+            if (i == IN_A_TURN) {
+                loop().afterInput(this::call);
+                return;
+            }
+            Waiting next = unsent.remove();
+            sent.add(next);
+            packetId = packetId % 0xFFFF + 1;
+            say(next.message, packetId, next.delaySeconds);
+        }
+        if (isClosed() || isEnding && !isConnected()) {
+            closed();
+        }
+    }
+
+    @Override
+    protected void connected() {
+        call();
+    }
+
+    @Override
+    protected void answered(MqttPacket pubAck) {
+        taken(sent).complete(null);
+    }
+
+    private CompletableFuture<Void> taken(Queue<Waiting> from) {
+        Waiting first = from.remove();
+        messages.decrementAndGet();
+        bytes.addAndGet(-FeedQueue.bytesOf(first.message));
+        return first.done;
+    }
+
+    @Override
+    protected void closed() {
+        isEnding = true;
+        while (!sent.isEmpty() || !unsent.isEmpty()) {
+            taken(sent.isEmpty() ? unsent : sent).completeExceptionally(refusal());
+        }
+    }
+
+    @Override
+    public boolean isBusy() {
+        return messages.get() >= BUSY_MESSAGES || bytes.get() >= BUSY_BYTES;
+    }
+
+    @Override
+    public void close() {
+        isEnding = true;
+        disconnect(PropertySet.NONE);
+        call();
+    }
+
+    @Override
+    public void pauseReading() {
+        isHeld = true;
+    }
+
+    @Override
+    public void resumeReading() {
+        isHeld = false;
+        call();
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    /** It takes nothing, whatever an operator subscribes it to. */
+    @Override
+    public boolean publish(
+            Message message, SharedFrames shared, QoS qos, boolean retain, boolean dup, int id, int[] subscriptionIds) {
+        return false;
+    }
+}

@@ -1,0 +1,127 @@
+package org.rmqtt.core.feed;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Subscription;
+
+/** One queue of a feed, which this node takes when no other one has it. Confined to the loop of {@link Feeds}. */
+final class Seat {
+    /** For so many looks after its filters have gone, messages may be on their way to a queue. */
+    private static final int QUIET_LOOKS = 4;
+
+    /** What the shared state says of the queue; the owner is 0 if there is none. */
+    record Seen(long owner, boolean isOnline, List<String> filters) {
+        static Seen of(ClientRecord client) {
+            return client == null
+                    ? new Seen(0, false, List.of())
+                    : new Seen(
+                            client.owner().id(),
+                            client.isOnline(),
+                            client.subscriptions().stream()
+                                    .map(Subscription::text)
+                                    .toList());
+        }
+    }
+
+    private final String clientId;
+    private final long self;
+    private final Function<String, FeedConnection> connector;
+    private volatile FeedConnection connection;
+    private Seen seen = Seen.of(null);
+    private int vacantLooks;
+    private int quietLooks;
+
+    Seat(String clientId, long self, Function<String, FeedConnection> connector) {
+        this.clientId = clientId;
+        this.self = self;
+        this.connector = connector;
+    }
+
+    String clientId() {
+        return clientId;
+    }
+
+    /** Any thread. */
+    Optional<FeedConnection> connection() {
+        return Optional.ofNullable(connection).filter(each -> !each.isClosed());
+    }
+
+    /**
+     * Takes note of the state.
+     *
+     * @param isTick whether time has passed since the last call
+     */
+    void see(Seen now, boolean isTick) {
+        seen = now;
+        int step = isTick ? 1 : 0;
+        if (connection != null && connection.isClosed() && isTick) {
+            // it has been refused or has lost its session: not again at once
+            connection = null;
+            vacantLooks = -QUIET_LOOKS;
+        }
+        vacantLooks = connection != null || isElsewhere() ? 0 : vacantLooks + step;
+        quietLooks = now.filters.isEmpty() ? quietLooks + step : 0;
+    }
+
+    boolean exists() {
+        return seen.owner != 0;
+    }
+
+    /** Whether another node reads it. */
+    boolean isElsewhere() {
+        return seen.isOnline && seen.owner != self;
+    }
+
+    /** Whether the state still says that this node reads it. */
+    boolean isHeld() {
+        return seen.isOnline && seen.owner == self;
+    }
+
+    /** Whether another node has what it holds. */
+    boolean isAway() {
+        return exists() && seen.owner != self;
+    }
+
+    boolean hasFilters() {
+        return !seen.filters.isEmpty();
+    }
+
+    /** Connects if it has been vacant for so many looks. */
+    void takeAfter(int looks) {
+        if (connection == null && !isElsewhere() && vacantLooks >= looks) {
+            connection = connector.apply(clientId);
+        }
+    }
+
+    /** Subscribes, and only then unsubscribes from the rest, so that there is no gap. */
+    void subscribe(Set<String> filters) {
+        connection().ifPresent(open -> {
+            if (open.isSubscribed()) {
+                open.unsubscribe(seen.filters.stream()
+                        .filter(filter -> !filters.contains(filter))
+                        .toList());
+            } else {
+                open.subscribe();
+            }
+        });
+    }
+
+    /** It takes no more, and ends when it is empty; tells whether nothing comes any more. */
+    boolean retire() {
+        boolean isQuiet = quietLooks >= QUIET_LOOKS;
+        connection().ifPresent(open -> {
+            open.unsubscribe(seen.filters);
+            if (isQuiet) {
+                open.endIfEmpty();
+            }
+        });
+        return isQuiet;
+    }
+
+    void release() {
+        connection().ifPresent(FeedConnection::release);
+    }
+}

@@ -1,0 +1,122 @@
+package org.rmqtt.core.session;
+
+import java.time.Duration;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+
+/**
+ * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
+ * Confined to the session's loop.
+ */
+public final class FeedQueue {
+    private static final int DROPS_IN_A_TURN = 4096;
+
+    private final Outbound outbound;
+    private final long node;
+    private long maxBytes = Long.MAX_VALUE;
+    private long maxAgeMillis = Long.MAX_VALUE;
+    private long dropped;
+    /** So many of the oldest are still to be cleared away. */
+    private int unwanted;
+
+    private boolean isPruningLater;
+
+    FeedQueue(Outbound outbound, long node) {
+        this.outbound = outbound;
+        this.node = node;
+    }
+
+    /** What a message counts for. */
+    public static int bytesOf(Message message) {
+        return message.topic().length() + message.payload().length;
+    }
+
+    /** Sets the bounds, which hold as long as the session is on this node. */
+    public void bound(long bytes, Duration age) {
+        maxBytes = bytes;
+        maxAgeMillis = age.toMillis();
+    }
+
+    /** In a cluster, the queue of one node is for what is published there. */
+    boolean wants(Message message) {
+        return node == 0
+                || node == message.origin().nodeId()
+                || !outbound.session().hasCopies();
+    }
+
+    /** A message of QoS 0 pushes no other one out. */
+    boolean admits(Queued entry) {
+        return entry.qos() != QoS.AT_MOST_ONCE || outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
+    }
+
+    /** The oldest messages have been dropped, or new ones. */
+    void dropped(int count) {
+        dropped += count;
+    }
+
+    /** The queue has pushed its oldest message out. */
+    void pushedOut() {
+        unwanted = Math.max(0, unwanted - 1);
+    }
+
+    /** Whether {@link #prune} has to make room. */
+    boolean isTooLarge() {
+        return outbound.queue().bytes() > maxBytes;
+    }
+
+    /** Drops from the head what is too much or too old; tells whether the head is to be sent. */
+    boolean prune() {
+        ClientQueue queue = outbound.queue();
+        unwanted = Math.min(unwanted, queue.size());
+        long now = queue.isEmpty() ? 0 : System.currentTimeMillis();
+        for (int i = 0; i < DROPS_IN_A_TURN; i++) {
+            Queued head = queue.peek();
+            if (head == null) {
+                queue.readAhead();
+                return true;
+            }
+            boolean isOld =
+                    head.message().isExpired(now) || now - head.message().createdMillis() > maxAgeMillis;
+            if (!isOld && unwanted == 0 && !isTooLarge()) {
+                return true;
+            }
+            pushedOut();
+            outbound.drop(queue.take(), isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
+        }
+        if (!isPruningLater) {
+            isPruningLater = true;
+            outbound.session().loop().afterInput(() -> {
+                isPruningLater = false;
+                outbound.drain();
+            });
+        }
+        return false;
+    }
+
+    /**
+     * Drops all that waits, and tells how many that are.
+     *
+     * @param underWay how many more the caller drops, which the reader has got
+     */
+    public long clear(int underWay) {
+        unwanted = outbound.queued();
+        int sent = underWay + outbound.forgetSent();
+        long count = (long) unwanted + sent;
+        dropped += sent;
+        outbound.drain();
+        return count;
+    }
+
+    /** What waits, and how many messages are under way. */
+    public Feed.Queue view() {
+        outbound.drain();
+        Queued head = outbound.queue().peek();
+        return new Feed.Queue(
+                (long) outbound.queued() + outbound.inflight(),
+                outbound.queue().bytes(),
+                head == null ? 0 : head.message().createdMillis(),
+                dropped);
+    }
+}

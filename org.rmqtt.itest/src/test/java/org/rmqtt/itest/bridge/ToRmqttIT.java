@@ -1,0 +1,36 @@
+package org.rmqtt.itest.bridge;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.itest.fixture.BrokerProcess;
+
+/** Bridges to a second broker of ours, which may be killed. */
+class ToRmqttIT extends MqttOutages {
+    ToRmqttIT() throws IOException {}
+
+    @Override
+    Server server() throws IOException {
+        Files.writeString(
+                folder.resolve("far.toml"),
+                """
+http.laddr = "127.0.0.1:0"
+[listener.tcp.external]
+addr = "127.0.0.1:%d"
+allow_anonymous = true
+max_mqueue_len = 100000
+max_inflight = 256
+"""
+                        .formatted(port));
+        List<String> command = new ArrayList<>(Server.java("", "-jar"));
+        command.addAll(List.of(BrokerProcess.jar().toString(), "-f", "far.toml", "--data-dir", "far"));
+        return new Server(folder, "Banner RMQTT", Map.of(), command);
+    }
+
+    @Override
+    String address() {
+        return super.address() + "; mqtt_ver = 'v5'";
+    }
+}
