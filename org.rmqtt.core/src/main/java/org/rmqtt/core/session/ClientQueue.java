@@ -211,6 +211,29 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
+    /** How many are in memory. */
+    int inMemory() {
+        return near.size() + (far == null ? 0 : far.late.size());
+    }
+
+    /**
+     * Leaves to the journal what comes behind the first messages, although there is memory.
+     *
+     * @param mayDrop whether one of QoS 0 goes that is in the way
+     */
+    void leaveLate(boolean mayDrop) {
+        if (mayLeave()) {
+            far = far == null ? new Far(outbound.session().records().shelf(), new WaitingLine(outbound)) : far;
+            if (mayDrop) {
+                leave(far.late, false);
+            }
+            boolean goesOn = true;
+            while (goesOn && !far.late.isEmpty()) {
+                goesOn = far.late.peek().kept() != null && leave(far.late, false);
+            }
+        }
+    }
+
     /** Whether the journal has messages of this session, and may be the only one that has. */
     private boolean mayLeave() {
         return isForJournal && outbound.session().records().mayLeave();

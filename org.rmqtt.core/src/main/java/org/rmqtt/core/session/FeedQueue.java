@@ -12,6 +12,10 @@ import org.rmqtt.api.mqtt.QoS;
  */
 public final class FeedQueue {
     private static final int DROPS_IN_A_TURN = 4096;
+    /** The rest of a longer queue is left to the journal: the collector would stop all clients to copy it. */
+    private static final int SHORT = 8192;
+    /** Messages of QoS 0 are only in memory. */
+    private static final int MOST_IN_MEMORY = 65_536;
 
     private final Outbound outbound;
     private final long node;
@@ -48,10 +52,23 @@ public final class FeedQueue {
 
     /** A message of QoS 0 pushes no other one out. */
     boolean admits(Queued entry) {
-        return entry.qos() != QoS.AT_MOST_ONCE || outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
+        return entry.qos() != QoS.AT_MOST_ONCE
+                || outbound.queue().inMemory() < MOST_IN_MEMORY
+                        && outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
     }
 
-    /** The oldest messages have been dropped, or new ones. */
+    /** A message has been put into the queue. */
+    void grown() {
+        ClientQueue queue = outbound.queue();
+        if (queue.size() > SHORT) {
+            queue.leaveLate(queue.inMemory() > MOST_IN_MEMORY);
+        }
+        if (isTooLarge()) {
+            outbound.drain();
+        }
+    }
+
+    /** Messages do not reach the reader. */
     void dropped(int count) {
         dropped += count;
     }
@@ -61,8 +78,7 @@ public final class FeedQueue {
         unwanted = Math.max(0, unwanted - 1);
     }
 
-    /** Whether {@link #prune} has to make room. */
-    boolean isTooLarge() {
+    private boolean isTooLarge() {
         return outbound.queue().bytes() > maxBytes;
     }
 

@@ -142,9 +142,11 @@ public final class Outbound {
             }
         } else {
             enqueue(held == null ? queue : held, new Queued(message, qos, retain, subscriptionIds, 0, share, kept));
-            if (queue.size() == 1 || feed != null && feed.isTooLarge()) {
+            if (queue.size() == 1) {
                 // there may be memory for it by now
                 drain();
+            } else if (feed != null) {
+                feed.grown();
             }
         }
     }
