@@ -101,6 +101,16 @@ final class LeaveWatch implements StateObserver {
     }
 
     @Override
+    public void termEnds() {
+        followers.termEnds();
+    }
+
+    @Override
+    public void levelReached(int level) {
+        followers.levelReached(level);
+    }
+
+    @Override
     public void placed(ClientRecord client) {
         followers.placed(client);
     }

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
@@ -10,19 +11,25 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.TestNet;
+import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 
@@ -53,6 +60,9 @@ class ClusterFaultsTest {
     private final Map<String, TestClient> clients = new LinkedHashMap<>();
     private final Map<String, Long> homes = new HashMap<>();
     private final List<String> story = new ArrayList<>();
+    /** What a plug-in has read that runs on all nodes. */
+    private final Queue<String> fed = new ConcurrentLinkedQueue<>();
+
     private TestBrokers brokers;
     private TestNet net;
     private int nodes;
@@ -136,9 +146,21 @@ class ClusterFaultsTest {
                 clients.get(name).subscribe(share + "one/#", QoS.AT_LEAST_ONCE).get(10, TimeUnit.SECONDS);
             }
         }
+        for (long node = 1; node <= nodes; node++) {
+            feed(node).ready().toCompletableFuture().get(1, TimeUnit.MINUTES);
+        }
         tell("clients are at " + homes);
         clients.get("away").lose(true);
         net.settle();
+    }
+
+    private Feed feed(long node) {
+        Feeds feeds = brokers.broker(node).feeds();
+        feeds.begin();
+        return feeds.feed(FeedSettings.of("feed", "#"), batch -> {
+            batch.messages().forEach(message -> fed.add(new String(message.payload(), UTF_8).split("#")[0]));
+            batch.acknowledge();
+        });
     }
 
     private CompletableFuture<Boolean> connect(String name) {
@@ -291,6 +313,7 @@ class ClusterFaultsTest {
         }
         return () -> some.forEach(node -> {
             brokers.start(node);
+            feed(node);
             tell(node + " is back");
             bad.remove(node);
             live(random.nextInt(50));
@@ -337,6 +360,10 @@ class ClusterFaultsTest {
             PUBLISHERS.forEach(publisher -> judgeOrder(name, taken, publisher));
         }
         judge("the group", group());
+        assertThat(acknowledged().stream().filter(Predicate.not(Set.copyOf(fed)::contains)))
+                .as("lost by the feed after %s", story)
+                .isEmpty();
+        PUBLISHERS.forEach(publisher -> judgeOrder("the feed", List.copyOf(fed), publisher));
         clients.forEach((name, client) -> assertThat(client.unfinished())
                 .as("unfinished at %s after %s", name, story)
                 .isEmpty());
@@ -366,6 +393,7 @@ class ClusterFaultsTest {
     private boolean isComplete() {
         return clients.values().stream().allMatch(TestClient::isQuiet)
                 && Set.copyOf(group()).containsAll(acknowledged())
+                && Set.copyOf(fed).containsAll(acknowledged())
                 && SUBSCRIBERS.stream()
                         .allMatch(name -> Set.copyOf(clients.get(name).taken()).containsAll(acknowledged()))
                 && clients.values().stream().allMatch(TestClient::isQuiet);

@@ -1,0 +1,176 @@
+package org.rmqtt.core.broker;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.core.cluster.TestNet.until;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+
+/** Feeds and publishers, as a plug-in sees them. */
+class FeedTest {
+    private final TestBrokers brokers = new TestBrokers(3);
+    private final BlockingQueue<Feed.Batch> batches = new LinkedBlockingQueue<>();
+
+    @AfterEach
+    void close() {
+        brokers.close();
+    }
+
+    private BrokerRuntime node(long id) {
+        brokers.broker(id).feeds().begin();
+        return new NodeRuntime(brokers.broker(id));
+    }
+
+    private static <T> T await(CompletionStage<T> stage) {
+        return stage.toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
+    }
+
+    private Feed open(long node, FeedSettings settings, Consumer<Feed.Batch> reader) {
+        Feed feed = node(node).feed(settings, reader);
+        feed.setPaused(true);
+        await(feed.ready());
+        brokers.net.awaitApplied();
+        return feed;
+    }
+
+    private static Message message(int number, QoS qos) {
+        return new Message(
+                "t",
+                "%09d".formatted(number).getBytes(UTF_8),
+                qos,
+                false,
+                MessageProperties.NONE,
+                new Origin(Origin.Kind.BRIDGE, 1, "p", null, null),
+                System.currentTimeMillis());
+    }
+
+    private void publish(int from, int to, QoS qos) {
+        try (Publisher publisher = node(1).publisher("p")) {
+            for (int i = from; i < to; i++) {
+                CompletionStage<Void> last = publisher.publish(message(i, qos));
+                if (publisher.isBusy() || i == to - 1) {
+                    await(last);
+                }
+            }
+        }
+    }
+
+    private void expect(Feed feed, int from, int to) throws InterruptedException {
+        feed.setPaused(false);
+        for (int next = from; next < to; ) {
+            Feed.Batch batch = batches.poll(1, TimeUnit.MINUTES);
+            for (Message message : batch.messages()) {
+                assertThat(Integer.parseInt(new String(message.payload(), UTF_8)))
+                        .isEqualTo(next++);
+            }
+            batch.acknowledge();
+        }
+        until(
+                "the queue is empty",
+                () -> feed.queue().messages() == 0 && feed.queue().bytes() == 0);
+        assertThat(batches).isEmpty();
+    }
+
+    private static FeedSettings bounded(int window, long bytes) {
+        return new FeedSettings("f", Set.of("t"), Set.of(), window, 100_000, bytes, Duration.ofDays(1), false);
+    }
+
+    @Test
+    void anotherNodeGoesOnAtTheCursor() throws InterruptedException {
+        Feed first = open(1, bounded(5, 1000), batches::add);
+        Feed second = open(2, bounded(5, 1000), batches::add);
+        publish(0, 10, QoS.EXACTLY_ONCE);
+        first.setPaused(false);
+        Feed.Batch batch = batches.poll(1, TimeUnit.MINUTES);
+        assertThat(batch.messages()).hasSize(5).allMatch(message -> message.qos() == QoS.EXACTLY_ONCE);
+        assertThat(second.isHere()).isFalse();
+
+        batch.acknowledge(3);
+        assertThat(batches.poll(1, TimeUnit.MINUTES).messages()).hasSize(3);
+        first.close();
+
+        expect(second, 3, 10);
+        assertThat(batch.isWithdrawn()).isTrue();
+    }
+
+    @Test
+    void whatOnlyTheJournalHasCountsInBytesAndComesInOrder() throws InterruptedException {
+        Feed feed = open(1, bounded(1000, 150_000), batches::add);
+        publish(0, 30_000, QoS.AT_LEAST_ONCE);
+        publish(0, 1, QoS.AT_MOST_ONCE);
+        until("the oldest have gone", () -> feed.queue().dropped() == 15_001);
+        assertThat(feed.queue().bytes()).isEqualTo(150_000);
+        expect(feed, 15_000, 30_000);
+    }
+
+    @Test
+    void clearingDropsWhatThereIsAndNothingLater() throws InterruptedException {
+        Feed feed = open(1, bounded(5, 1 << 20), batches::add);
+        publish(0, 20_000, QoS.AT_LEAST_ONCE);
+        feed.setPaused(false);
+        Feed.Batch underWay = batches.poll(1, TimeUnit.MINUTES);
+
+        assertThat(await(feed.clear())).isEqualTo(20_000);
+        publish(20_000, 20_010, QoS.AT_LEAST_ONCE);
+
+        assertThat(underWay.isWithdrawn()).isTrue();
+        expect(feed, 20_000, 20_010);
+        assertThat(feed.queue().dropped()).isEqualTo(20_000);
+    }
+
+    @Test
+    void aReaderThatThrowsGetsTheSameAgain() throws InterruptedException {
+        AtomicBoolean hasThrown = new AtomicBoolean();
+        Feed feed = open(1, FeedSettings.of("f", "t"), batch -> {
+            if (!hasThrown.getAndSet(true)) {
+                throw new IllegalStateException("once");
+            }
+            batches.add(batch);
+        });
+        publish(0, 600, QoS.AT_LEAST_ONCE);
+        expect(feed, 0, 600);
+    }
+
+    @Test
+    void aPublisherWaitsForTheDiskAndFailsAsAWholeWhenItIsOverrun() {
+        open(1, FeedSettings.of("f", "t"), batches::add);
+        LongStream.of(1, 2, 3).forEach(node -> brokers.setRoom(node, false));
+        Publisher publisher = node(1).publisher("p");
+
+        List<CompletableFuture<Void>> all = IntStream.range(0, 40_000)
+                .mapToObj(i -> publisher.publish(message(i, QoS.AT_LEAST_ONCE)).toCompletableFuture())
+                .toList();
+
+        until("all have failed", () -> all.stream().allMatch(CompletableFuture::isCompletedExceptionally));
+    }
+
+    @Test
+    void aQueueIsKnownByAnIdThatStays() {
+        open(2, FeedSettings.of("a/b", "t"), batches::add);
+        assertThat(await(node(1).owner("$rmqtt/feed/0/a/b"))).isEqualTo(2);
+        assertThatThrownBy(() -> node(2).feed(FeedSettings.of("a/b"), batches::add))
+                .isInstanceOf(IllegalStateException.class);
+    }
+}

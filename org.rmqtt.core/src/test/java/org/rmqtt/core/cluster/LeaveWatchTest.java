@@ -1,0 +1,42 @@
+package org.rmqtt.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.core.state.StateObservers;
+
+/** An event that is not passed on does nothing by default, and no compiler says so. */
+class LeaveWatchTest {
+    static Method[] events() {
+        return Stream.of(StateObserver.class.getDeclaredMethods())
+                .filter(Method::isDefault)
+                .toArray(Method[]::new);
+    }
+
+    @ParameterizedTest
+    @MethodSource("events")
+    void thoseWhoFollowTheStateHearAllWhileTheNodeLeaves(Method event) throws Exception {
+        List<Method> heard = new ArrayList<>();
+        StateObserver follower = (StateObserver) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {StateObserver.class},
+                (proxy, method, arguments) -> heard.add(method));
+        LeaveWatch watch = new LeaveWatch(
+                new NodeRef(1, 1), new StateObservers(List.of(follower)), List::of, new Farewell(List.of(2L)));
+        Map<Class<?>, Object> some =
+                Map.of(long.class, 1L, int.class, 1, boolean.class, true, NodeRef.class, new NodeRef(2, 1));
+
+        event.invoke(watch, Stream.of(event.getParameterTypes()).map(some::get).toArray());
+
+        assertThat(heard).containsExactly(event);
+    }
+}
