@@ -21,6 +21,8 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What a link has published and the other broker has not answered, from connection to connection. The thread of the bridge
@@ -30,6 +32,7 @@ final class Sending {
     /** What a broker of ours says to a message that has come back. */
     static final String ECHO = "it has been here before";
 
+    private static final Logger LOG = LoggerFactory.getLogger(Sending.class);
     /** QoS 2 has the first identifiers, so that it is known which ones an earlier process may have left open. */
     private static final int EXACT_IDS = 256;
     /** A broker of MQTT 3 cannot say how many of QoS 2 it takes; mosquitto takes 20. */
@@ -68,6 +71,7 @@ final class Sending {
     private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
     private int lastId = EXACT_IDS;
     private int lastExactId;
+    private boolean hasExplained;
 
     // of one connection
     private Channel channel;
@@ -147,6 +151,12 @@ final class Sending {
         }
         String topic = rule.topic().apply(parcel);
         if (flight == null && goesBack(message, topic)) {
+            if (!hasExplained) {
+                hasExplained = true;
+                LOG.info(
+                        "bridge {} does not send back what a bridge has brought from there; forward_bridged = true would",
+                        site.name());
+            }
             parcel.looped();
             return true;
         }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.core.cluster.TestNet.until;
 
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -15,10 +20,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -172,5 +181,40 @@ class FeedTest {
         assertThat(await(node(1).owner("$rmqtt/feed/0/a/b"))).isEqualTo(2);
         assertThatThrownBy(() -> node(2).feed(FeedSettings.of("a/b"), batches::add))
                 .isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void theBridgeOfTheManualWorks(@TempDir Path folder) throws Exception {
+        String imports = Stream.of(
+                        "java.io",
+                        "java.nio.file",
+                        "java.util",
+                        "java.util.concurrent",
+                        "java.util.concurrent.locks",
+                        "org.osgi.service.component.annotations",
+                        "org.rmqtt.api.broker",
+                        "org.rmqtt.api.feed",
+                        "org.rmqtt.api.mqtt",
+                        "static java.nio.file.StandardOpenOption")
+                .map("import %s.*;"::formatted)
+                .collect(Collectors.joining());
+        String code = Files.readString(Path.of("../docs/plugins.md"))
+                .split("A bridge in thirty lines")[1]
+                .split("```(java)?")[1];
+        Path source = Files.writeString(folder.resolve("FileBridge.java"), imports + code);
+        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+                .isZero();
+        Path file = folder.resolve("alarms");
+        try (URLClassLoader loader = new URLClassLoader(
+                new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
+            Object bridge =
+                    loader.loadClass("FileBridge").getConstructors()[0].newInstance(node(1), Map.of("file", file));
+            until(
+                    "it has subscribed",
+                    () -> await(node(1).publish(message(0, QoS.AT_LEAST_ONCE).withTopic("alarms/fire"))));
+            until("it has written", () -> file.toFile().length() > 0);
+            bridge.getClass().getMethod("stop").invoke(bridge);
+        }
+        assertThat(file).hasContent("alarms/fire");
     }
 }

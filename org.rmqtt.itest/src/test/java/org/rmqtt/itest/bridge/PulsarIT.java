@@ -20,11 +20,14 @@ import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
 class PulsarIT extends Outages {
     private final int port = BrokerProcess.freePort();
+
+    private final int securePort = BrokerProcess.freePort();
 
     PulsarIT() throws IOException {
         super("pulsar", true);
@@ -36,10 +39,12 @@ class PulsarIT extends Outages {
 
     @Override
     Server server() throws Exception {
+        Certificates.AUTHORITY.files(folder);
         Files.writeString(
                 folder.resolve("pulsar.conf"),
                 Files.readString(BrokerProcess.root().resolve("org.rmqtt.itest/src/test/servers/pulsar.conf"))
-                        + "brokerServicePort=" + port + "\nwebServicePort=" + BrokerProcess.freePort() + "\n");
+                        + "brokerServicePortTls=" + securePort + "\nbrokerServicePort=" + port + "\nwebServicePort="
+                        + BrokerProcess.freePort() + "\n");
         return new Server(
                 folder,
                 "messaging service is ready",
@@ -174,5 +179,25 @@ org.apache.pulsar.PulsarStandaloneStarter -c pulsar.conf --no-functions-worker -
             }
         }
         assertThat(first("rejects").getData()).asString().isEqualTo("{no");
+    }
+
+    @Test
+    void theBundleHasWhatTlsAndLogInsNeed() throws Exception {
+        String at = "servers = 'pulsar+ssl://localhost:" + securePort + "'; cert_chain_file = '"
+                + folder.resolve("authority.pem") + "'; ";
+        broker.set(
+                egress,
+                Bridged.bridge("tls", at + "auth.name = 'token'; auth.data = 'of-the-test'")
+                        + entry("local.topic_filter = 'tls'; remote.topic = 'tls'")
+                        + Bridged.bridge(
+                                "oauth",
+                                at + "auth.name = 'oauth2'; auth.data = '{\"issuer_url\":\"http://127.0.0.1:"
+                                        + BrokerProcess.freePort()
+                                        + "\",\"credentials_url\":\"data:application/json,{}\"}'"));
+        try (Probe probe = new Probe("p", broker.port())) {
+            probe.publish("tls", "secure");
+        }
+        broker.await(egress + "/tls", "sent", 1);
+        broker.awaitError(egress + "/oauth", "OAuth 2.0 server metadata");
     }
 }

@@ -329,7 +329,11 @@ final class Plugins implements PluginRegistry {
         installRest();
         return look(name)
                 .orElseThrow(() -> new PluginException(
-                        "there is no plug-in " + name + "; this build has "
+                        "there is no plug-in " + name
+                                + (name.endsWith("gress-pulsar")
+                                        ? " (the jar of org.rmqtt.bridge.pulsar belongs into the folder of --plugins-dir)"
+                                        : "")
+                                + "; this build has "
                                 + plugins().stream()
                                         .filter(view -> view.state() != State.UNKNOWN)
                                         .map(PluginView::name)
