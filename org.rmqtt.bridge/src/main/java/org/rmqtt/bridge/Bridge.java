@@ -33,7 +33,7 @@ final class Bridge implements BridgeControl {
     /** A connection without messages has proved itself after this time. */
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    private static final long END_MILLIS = 4000;
+    private static final long END_NANOS = TimeUnit.SECONDS.toNanos(4);
     private static final long TEST_SECONDS = 4;
 
     private final BridgePlugin plugin;
@@ -46,6 +46,7 @@ final class Bridge implements BridgeControl {
     private final long timeoutNanos;
     private volatile State state = State.STANDBY;
     private volatile boolean isEnding;
+    private volatile long endNanos;
     private volatile boolean isOpening;
     private CompletableFuture<Void> test = CompletableFuture.completedFuture(null);
 
@@ -235,7 +236,9 @@ final class Bridge implements BridgeControl {
                     "bridge {} at {} is {}",
                     site.name(),
                     server(),
-                    next == State.STANDBY ? "left to another node" : next.name().toLowerCase(Locale.ROOT));
+                    next == State.STANDBY
+                            ? "not run by this node now"
+                            : next.name().toLowerCase(Locale.ROOT));
         }
         state = next;
     }
@@ -291,6 +294,10 @@ final class Bridge implements BridgeControl {
 
     /** Begins to end; any thread. */
     void end() {
+        if (isEnding) {
+            return;
+        }
+        endNanos = System.nanoTime();
         isEnding = true;
         if (isOpening) {
             thread.interrupt();
@@ -300,9 +307,9 @@ final class Bridge implements BridgeControl {
 
     void awaitEnd() {
         try {
-            thread.join(END_MILLIS);
+            TimeUnit.NANOSECONDS.timedJoin(thread, endNanos + END_NANOS - System.nanoTime());
             thread.interrupt();
-            thread.join(END_MILLIS);
+            TimeUnit.NANOSECONDS.timedJoin(thread, endNanos + 2 * END_NANOS - System.nanoTime());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

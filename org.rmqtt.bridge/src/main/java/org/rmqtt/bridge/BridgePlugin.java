@@ -4,6 +4,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,7 +12,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.BundleEvent;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
@@ -36,11 +40,14 @@ public abstract class BridgePlugin implements Readiness, PluginFigures {
     /** With the name of a plug-in and a bracket, the filter of its Condition. */
     public static final String STARTED = "(osgi.condition.id=" + PluginRegistry.CONDITION;
 
+    private static final Set<BridgePlugin> ALL = ConcurrentHashMap.newKeySet();
+
     private record Running(Bridge bridge, ServiceRegistration<BridgeControl> registration) {}
 
     private final String name;
     private final Map<String, Running> running = new ConcurrentHashMap<>();
 
+    private final SynchronousBundleListener ending = BridgePlugin::onBundle;
     private BrokerRuntime runtime;
 
     /** One of an RMQTT name. */
@@ -74,6 +81,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures {
     @Modified
     protected final synchronized void configure(BundleContext context, Map<String, Object> properties) {
 
+        if (ALL.add(this)) {
+            context.addBundleListener(ending);
+        }
         Map<String, Table> wanted = new LinkedHashMap<>();
         try {
             Schemas.of(name).read(properties).usable().forEach(bridge -> wanted.put(bridge.text("name"), bridge));
@@ -107,8 +117,23 @@ public abstract class BridgePlugin implements Readiness, PluginFigures {
 
     /** The queues stay, and grow until the plug-in is back. */
     @Deactivate
-    protected final synchronized void deactivate() {
+    protected final synchronized void deactivate(BundleContext context) {
+        ALL.remove(this);
+        context.removeBundleListener(ending);
         end(site -> true);
+    }
+
+    /** When the process ends all bridges do, side by side, while the storage can still note what they have sent. */
+    private static void onBundle(BundleEvent event) {
+        if (event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID && event.getType() == BundleEvent.STOPPING) {
+            List<Bridge> all = ALL.stream()
+                    .flatMap(plugin -> plugin.running.values().stream())
+                    .map(Running::bridge)
+                    .toList();
+            ALL.clear();
+            all.forEach(Bridge::end);
+            all.forEach(Bridge::awaitEnd);
+        }
     }
 
     private Map<String, Meters> end(Predicate<Site> which) {

@@ -152,6 +152,14 @@ final class ClientProperties {
     void warn(Site site, Set<String> known) {
         all.keySet().stream()
                 .filter(name -> !known.contains(name))
-                .forEach(name -> LOG.warn("bridge {}: the property {} has no effect here", site.name(), name));
+                .forEach(name ->
+                        LOG.warn("bridge {}: the property {} has no effect here", site.name(), asWritten(site, name)));
+    }
+
+    private static String asWritten(Site site, String name) {
+        return site.settings().below("properties").keySet().stream()
+                .filter(each -> name.equals(RENAMED.get(each)))
+                .findFirst()
+                .orElse(name);
     }
 }

@@ -1,10 +1,13 @@
 package org.rmqtt.itest.bridge;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** Bridges to a second broker of ours, which may be killed. */
@@ -32,5 +35,19 @@ max_inflight = 256
     @Override
     String address() {
         return super.address() + "; mqtt_ver = 'v5'";
+    }
+
+    @Test
+    void anOrderlyEndRepeatsNothing() throws Exception {
+        String name = egress + "/orderly";
+        String entry = Bridged.entry("local.topic_filter = 'orderly/#'");
+        Numbers.collect(port, "orderly");
+        broker.set(egress, bridge("orderly", "max_inflight = 8; paused = true") + entry);
+        Numbers.publish(broker.port(), "orderly", 1, Numbers.texts(0, 4000), () -> {});
+        broker.set(egress, bridge("orderly", "max_inflight = 8") + entry);
+        broker.await(name, row -> row.get("sent").getAsInt() > 0);
+        assertThat(broker.process.terminate()).isZero();
+        broker.start();
+        assertThat(Numbers.repeats(Numbers.collected(port, "orderly", 4000))).isEmpty();
     }
 }
