@@ -60,7 +60,12 @@ final class EntryWriter {
         waiting.add(new Item(parcel, payload, header.toString()));
         bytes += payload.length;
         chars += header.length();
-        if (isSearching || waiting.size() == MOST_RECORDS || bytes > MOST_BYTES || chars > MOST_HEADER_CHARS) {
+        // a server that was killed may have half of an earlier try at any place of a batch
+        if (isSearching
+                || parcel.note() != null
+                || waiting.size() == MOST_RECORDS
+                || bytes > MOST_BYTES
+                || chars > MOST_HEADER_CHARS) {
             flush();
         }
     }
