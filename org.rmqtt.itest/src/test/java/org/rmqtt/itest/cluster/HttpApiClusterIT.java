@@ -84,6 +84,7 @@ class HttpApiClusterIT {
                         .replace("/api/v1", "")
                         .replaceAll("\\{\\*?topic}", "a/b"))
                 .map(path -> path.replaceAll("\\{\\*?clientid}", "two").replace("{plugin}", "rmqtt-cluster-raft"))
+                .map(path -> path.replace("{name}", "unknown"))
                 .toList();
         List<String> ofAll =
                 paths.stream().filter(path -> !path.contains("{id}")).toList();
@@ -99,8 +100,8 @@ class HttpApiClusterIT {
                 .toArray(String[]::new);
         Map<String, Answer> answers = all(api, asked);
         for (String path : ofAll) {
-            // the client is on the silent node, which alone knows it
-            int wanted = path.startsWith("/clients/two") ? 500 : 200;
+            // the client is on the silent node, which alone knows it; no node has a bridge
+            int wanted = path.startsWith("/clients/two") ? 500 : path.startsWith("/bridges/") ? 404 : 200;
             assertThat(answers.get(path).status())
                     .as(path + ": " + answers.get(path).text())
                     .isEqualTo(wanted);
