@@ -43,7 +43,7 @@ final class Bridge implements BridgeControl {
     private final Feed feed;
 
     private final Thread thread;
-    private final long timeoutNanos;
+
     private volatile State state = State.STANDBY;
     private volatile boolean isEnding;
     private volatile long endNanos;
@@ -64,7 +64,7 @@ final class Bridge implements BridgeControl {
         this.plugin = plugin;
         thread = thread(this::run, plugin.plugin() + "/" + settings.text("name"));
         site = new Site(context, runtime, plugin.plugin(), settings, meters, () -> LockSupport.unpark(thread));
-        timeoutNanos = site.timeout().toNanos();
+
         List<Route> routes = plugin.routes(settings);
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
         outlet = new Outlet(site, routes, queue.maxAge());
@@ -199,7 +199,7 @@ final class Bridge implements BridgeControl {
             pauseNanos = FIRST_PAUSE_NANOS;
         }
         String trouble = link.trouble();
-        if (trouble.isEmpty() && now - answeredNanos > timeoutNanos) {
+        if (trouble.isEmpty() && now - answeredNanos > site.timeout().toNanos()) {
             trouble =
                     "the server has acknowledged nothing for " + site.settings().text("timeout");
             if (!link.repeatsItself()) {

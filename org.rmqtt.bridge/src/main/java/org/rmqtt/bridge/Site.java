@@ -18,6 +18,7 @@ public final class Site {
     private final Meters meters;
     private final Trail trail;
     private final Runnable wake;
+    private final Duration timeout;
     private volatile Table settings;
     private volatile Inlet inlet;
     private volatile String node;
@@ -29,6 +30,7 @@ public final class Site {
         this.settings = settings;
         this.meters = meters;
         this.wake = wake;
+        this.timeout = settings.duration("timeout");
         this.trail = new Trail(name());
         this.node = Long.toString(runtime.nodeId());
         this.inlet = new Inlet(this);
@@ -57,7 +59,7 @@ public final class Site {
 
     /** How long the other side may take to answer. */
     public Duration timeout() {
-        return settings.duration("timeout");
+        return timeout;
     }
 
     /** That of the plug-in and that of the bridge. */

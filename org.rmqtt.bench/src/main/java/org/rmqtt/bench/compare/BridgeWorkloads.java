@@ -32,7 +32,7 @@ final class BridgeWorkloads {
     private BridgeWorkloads() {}
 
     private static DurableLoad load(Broker.Running broker, int sessions) throws IOException {
-        return new DurableLoad(List.of(broker.broker().port()), () -> List.of(broker.pid()), sessions, PUBLISHERS);
+        return DurableWorkloads.load(broker, sessions, PUBLISHERS);
     }
 
     /** To a second broker of ours, by MQTT 5.0. */

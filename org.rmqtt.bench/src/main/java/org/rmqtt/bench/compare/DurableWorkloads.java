@@ -24,7 +24,7 @@ final class DurableWorkloads {
 
     private DurableWorkloads() {}
 
-    private static DurableLoad load(Broker.Running broker, int sessions, int topics) throws IOException {
+    static DurableLoad load(Broker.Running broker, int sessions, int topics) throws IOException {
         return new DurableLoad(List.of(broker.broker().port()), () -> List.of(broker.pid()), sessions, topics);
     }
 

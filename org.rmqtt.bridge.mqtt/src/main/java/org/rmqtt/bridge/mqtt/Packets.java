@@ -12,7 +12,6 @@ import io.netty.handler.codec.mqtt.MqttQoS;
 import io.netty.handler.codec.mqtt.MqttVersion;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -169,11 +168,8 @@ final class Packets {
     /** A reason code with what the other side says about it. */
     static String words(int code, MqttProperties properties) {
         String said = value(properties, MqttProperties.REASON_STRING, String.class);
-        return Arrays.stream(ReasonCode.values())
-                        .filter(each -> each.value() == code)
-                        .findFirst()
-                        .map(each -> each.name().toLowerCase(Locale.ROOT).replace('_', ' '))
-                        .orElse("code " + code)
+        ReasonCode known = ReasonCode.of(code);
+        return (known == null ? "code " + code : known.text().toLowerCase(Locale.ROOT))
                 + (said == null ? "" : " (" + said + ")");
     }
 }

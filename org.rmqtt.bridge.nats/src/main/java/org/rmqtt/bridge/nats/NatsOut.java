@@ -81,7 +81,7 @@ final class NatsOut extends NatsLink {
                                 : parcel.value(name).replace('.', '/'))
                 .replaceAll("_"));
         if (subject.getBytes(UTF_8).length > LONGEST_SUBJECT
-                || subject.matches("(\\$|_INBOX).*")
+                || (subject.startsWith("$") || subject.startsWith("_INBOX"))
                         && !entry.subject.fill(name -> "x").startsWith(subject.substring(0, 1))) {
             throw new IllegalArgumentException("its subject would be too long, or one of the server's own");
         }

@@ -31,10 +31,7 @@ public final class BridgeKeys {
                         : new Schema.Finding(
                                 found.path(),
                                 found.kind(),
-                                found.text()
-                                        + Nearest.to(found.path(), schema.beside(found.path()))
-                                                .map(known -> "; did you mean " + known + "?")
-                                                .orElse("")))
+                                found.text() + Nearest.hint(found.path(), schema.beside(found.path()))))
                 .toList();
     }
 }

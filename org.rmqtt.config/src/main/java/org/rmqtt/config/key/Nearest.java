@@ -32,4 +32,9 @@ public final class Nearest {
         }
         return row[b.length()];
     }
+
+    /** What to say behind an unknown name; empty if none is near. */
+    public static String hint(String wanted, Collection<String> known) {
+        return to(wanted, known).map(name -> "; did you mean " + name + "?").orElse("");
+    }
 }

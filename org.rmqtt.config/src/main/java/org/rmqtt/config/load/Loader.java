@@ -159,9 +159,7 @@ public final class Loader {
     }
 
     private void unknown(String path, Where where, List<String> known) {
-        String hint = Nearest.to(path, known)
-                .map(name -> "; did you mean " + name + "?")
-                .orElse("");
+        String hint = Nearest.hint(path, known);
         findings.add(Severity.WARNING, where, path + " is not a known key" + hint);
     }
 

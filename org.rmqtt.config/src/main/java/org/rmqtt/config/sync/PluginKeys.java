@@ -33,10 +33,8 @@ public final class PluginKeys implements KeyCatalog {
         }
         Key key = section.key(name);
         if (key == null) {
-            String hint = Nearest.to(
-                            name, section.keys().stream().map(Key::name).toList())
-                    .map(known -> "; did you mean " + known + "?")
-                    .orElse("");
+            String hint =
+                    Nearest.hint(name, section.keys().stream().map(Key::name).toList());
             throw new IllegalArgumentException(name + " is not a known key of " + plugin + hint);
         }
         if (!key.acts()) {

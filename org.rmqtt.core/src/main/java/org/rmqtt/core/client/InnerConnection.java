@@ -14,7 +14,6 @@ import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
-import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.core.session.Session;
 
 /**
@@ -33,8 +32,8 @@ public abstract class InnerConnection implements Connection {
     private volatile boolean isConnected;
     private volatile boolean isClosed;
     private ClientConnection client;
-    /** What is said as soon as CONNACK has come. */
-    private Disconnect farewell;
+    /** Whether it disconnects as soon as CONNACK has come. */
+    private boolean isLeaving;
 
     /** One that is not connected yet. */
     protected InnerConnection(SessionLoop loop, int window, int maxQueue) {
@@ -62,10 +61,10 @@ public abstract class InnerConnection implements Connection {
     }
 
     /** Any thread. */
-    protected final void disconnect(PropertySet properties) {
+    protected final void disconnect() {
         onLoop(() -> {
-            farewell = new Disconnect(ReasonCode.SUCCESS, properties);
-            say(farewell);
+            isLeaving = true;
+            say(new Disconnect(ReasonCode.SUCCESS));
         });
     }
 
@@ -131,8 +130,8 @@ public abstract class InnerConnection implements Connection {
         }
         onLoop(() -> {
             isConnected = !isClosed;
-            if (farewell != null) {
-                say(farewell);
+            if (isLeaving) {
+                say(new Disconnect(ReasonCode.SUCCESS));
             } else if (isConnected) {
                 connected();
             }

@@ -218,7 +218,7 @@ final class FeedConnection extends InnerConnection {
 
     /** Leaves the session to whoever comes next. */
     void release() {
-        disconnect(PropertySet.NONE);
+        disconnect();
     }
 
     /** Ends the session, unless it holds something. */

@@ -132,7 +132,7 @@ final class InnerPublisher extends InnerConnection implements Publisher {
     @Override
     public void close() {
         isEnding = true;
-        disconnect(PropertySet.NONE);
+        disconnect();
         call();
     }
 

@@ -62,10 +62,9 @@ final class NodeFeed implements Feed {
         Seat former = current == own ? common : own;
         current.takeAfter(current == common && common.isAway() ? STEP_LOOKS * (rank + 1) : 0);
         current.subscribe(settings.filters());
-        boolean isCovered =
-                current.connection().filter(FeedConnection::isSubscribed).isPresent()
-                        || current.isElsewhere()
-                                && (current.hasFilters() || settings.filters().isEmpty());
+        boolean isCovered = current.isSubscribed()
+                || current.isElsewhere()
+                        && (current.hasFilters() || settings.filters().isEmpty());
         if (isLeaving) {
             common.release();
         } else if (former.exists()) {
@@ -85,9 +84,7 @@ final class NodeFeed implements Feed {
 
     /** Whether the node could go on alone without missing a message or taking the common queue along. */
     boolean isApart() {
-        return common.connection().isEmpty()
-                && !common.isHeld()
-                && own.connection().filter(FeedConnection::isSubscribed).isPresent();
+        return common.connection().isEmpty() && !common.isHeld() && own.isSubscribed();
     }
 
     @Override

@@ -85,6 +85,11 @@ final class Seat {
         return exists() && seen.owner != self;
     }
 
+    /** Whether this node has it, with all its filters. */
+    boolean isSubscribed() {
+        return connection().filter(FeedConnection::isSubscribed).isPresent();
+    }
+
     boolean hasFilters() {
         return !seen.filters.isEmpty();
     }

@@ -108,7 +108,7 @@ final class Bridged implements AutoCloseable {
     }
 
     JsonObject order(String bridge, String what) throws Exception {
-        Api.Answer answer = api.call(what.equals("queue") ? "DELETE" : "PUT", path(bridge) + "/" + what, null);
+        Api.Answer answer = api.call("PUT", path(bridge) + "/" + what, null);
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
         return answer.object();
     }

@@ -29,7 +29,7 @@ import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
 class KafkaIT extends Outages {
-    private final int port = BrokerProcess.freePort();
+
     private final int securePort = BrokerProcess.freePort();
 
     KafkaIT() throws IOException {

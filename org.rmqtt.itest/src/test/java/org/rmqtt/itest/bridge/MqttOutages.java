@@ -2,11 +2,9 @@ package org.rmqtt.itest.bridge;
 
 import java.io.IOException;
 import java.util.List;
-import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** Outages with another MQTT broker, by QoS 2 and a session that it keeps. */
 abstract class MqttOutages extends Outages {
-    final int port = BrokerProcess.freePort();
 
     MqttOutages() throws IOException {
         super("mqtt", true);

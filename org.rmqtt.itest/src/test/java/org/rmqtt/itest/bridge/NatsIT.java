@@ -29,7 +29,6 @@ import org.rmqtt.itest.fixture.Certificates;
 @SuppressWarnings("try") // a connection of NATS may be interrupted while it closes
 class NatsIT extends Outages {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    private final int port = BrokerProcess.freePort();
 
     NatsIT() throws IOException {
         super("nats", true);

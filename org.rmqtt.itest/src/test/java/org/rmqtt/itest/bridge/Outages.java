@@ -2,6 +2,7 @@ package org.rmqtt.itest.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -21,13 +22,14 @@ abstract class Outages {
     static final int WINDOW = 200;
     private static final int PART = ALL / 5;
 
+    final int port = BrokerProcess.freePort();
     Path folder;
     Server server;
     Bridged broker;
     final String egress;
     final String ingress;
 
-    Outages(String kind, boolean hasIngress) {
+    Outages(String kind, boolean hasIngress) throws IOException {
         egress = "egress-" + kind;
         ingress = hasIngress ? "ingress-" + kind : null;
     }
@@ -45,11 +47,11 @@ abstract class Outages {
 
     /** The keys of an entry that fetches what is produced. */
     String inEntry() {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException(egress + " has no ingress, so this is not asked for");
     }
 
     void produce(List<String> texts) throws Exception {
-        throw new UnsupportedOperationException();
+        throw new UnsupportedOperationException(egress + " has no ingress, so this is not asked for");
     }
 
     /** Whether the server knows a message that the next process of the broker sends again. */

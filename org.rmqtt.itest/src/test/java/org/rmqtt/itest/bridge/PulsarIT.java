@@ -25,7 +25,6 @@ import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
 class PulsarIT extends Outages {
-    private final int port = BrokerProcess.freePort();
 
     private final int securePort = BrokerProcess.freePort();
 

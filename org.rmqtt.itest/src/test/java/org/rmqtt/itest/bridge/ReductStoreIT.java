@@ -18,13 +18,12 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
-import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
 class ReductStoreIT extends Outages {
     private static final String TIME = "x-reduct-time-";
-    private final int port = BrokerProcess.freePort();
+
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
