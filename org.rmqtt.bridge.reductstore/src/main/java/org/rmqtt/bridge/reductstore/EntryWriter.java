@@ -7,6 +7,7 @@ import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
@@ -31,8 +32,12 @@ final class EntryWriter {
     private int bytes;
     private int chars;
     private long lastMicros;
-    /** Until a record has found a free place they go one by one, so that none gets before one that has to move on. */
-    private boolean isSearching = true;
+    /** Null once a message has come that the entry does not have. */
+    private EntryTail tail = EntryTail.NONE;
+    /** The first go one by one: a batch that was broken off may have left microseconds taken that no query shows. */
+    private int singles = MOST_RECORDS;
+    /** Until then the server may still be at the last batch of the connection before. */
+    private final long settledNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
 
     EntryWriter(ReductLink link, String path) {
         this.link = link;
@@ -40,6 +45,10 @@ final class EntryWriter {
     }
 
     void add(Parcel parcel, Labels labels) throws IOException, InterruptedException {
+        if (isWritten(parcel)) {
+            parcel.delivered();
+            return;
+        }
         byte[] payload = parcel.payload();
         StringBuilder header = new StringBuilder()
                 .append(payload.length)
@@ -60,14 +69,20 @@ final class EntryWriter {
         waiting.add(new Item(parcel, payload, header.toString()));
         bytes += payload.length;
         chars += header.length();
-        // a server that was killed may have half of an earlier try at any place of a batch
-        if (isSearching
-                || parcel.note() != null
-                || waiting.size() == MOST_RECORDS
-                || bytes > MOST_BYTES
-                || chars > MOST_HEADER_CHARS) {
+        singles = Math.max(0, singles - 1);
+        if (singles > 0 || waiting.size() == MOST_RECORDS || bytes > MOST_BYTES || chars > MOST_HEADER_CHARS) {
             flush();
         }
+    }
+
+    /** A queue is not in the order of its times, so the first new record has to know the time of the one before. */
+    private boolean isWritten(Parcel parcel) throws IOException, InterruptedException {
+        if (tail != null && !tail.ids().contains(parcel.id())) {
+            EntryTail found = EntryTail.read(link, path, 1000 * parcel.message().createdMillis());
+            lastMicros = Math.max(lastMicros, found.lastMicros());
+            tail = found.ids().contains(parcel.id()) ? found : null;
+        }
+        return tail != null;
     }
 
     void flush() throws IOException, InterruptedException {
@@ -91,10 +106,10 @@ final class EntryWriter {
                             ? tried
                             : 1000 * item.parcel.message().createdMillis());
             item.parcel.note(lastMicros);
-            request.header("x-reduct-time-" + lastMicros, item.header);
+            request.header(EntryTail.TIME + lastMicros, item.header);
             body.writeBytes(item.payload);
         }
-        HttpResponse<Void> answer =
+        HttpResponse<byte[]> answer =
                 link.call(request.POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())), 413, 431);
         List<Item> displaced = new ArrayList<>();
         for (Item item : items) {
@@ -116,11 +131,11 @@ final class EntryWriter {
     }
 
     private boolean settle(Parcel parcel, String error) throws IOException, InterruptedException {
-        isSearching = error.startsWith("409");
-        if (isSearching && !isThere(parcel)) {
+        boolean isTaken = error.startsWith("409");
+        if (isTaken && !isThere(parcel)) {
             return false;
         }
-        if (error.isEmpty() || isSearching) {
+        if (error.isEmpty() || isTaken) {
             parcel.delivered();
         } else if (NEVER.matcher(error).matches()) {
             parcel.refused("the server says: " + error);
@@ -132,14 +147,10 @@ final class EntryWriter {
 
     /** Not if the record is broken or half written, or if the token may not read. */
     private boolean isThere(Parcel parcel) throws IOException, InterruptedException {
-        return link.call(
-                        link.request(path + "?ts=" + parcel.note()).method("HEAD", HttpRequest.BodyPublishers.noBody()),
-                        403,
-                        404,
-                        425,
-                        500)
-                .headers()
-                .allValues("x-reduct-label-" + Labels.ID)
-                .contains(parcel.id());
+        HttpResponse<byte[]> record;
+        do {
+            record = link.head(path + "?ts=" + parcel.note(), 403, 404, 425, 500);
+        } while (record.statusCode() == 425 && System.nanoTime() - settledNanos < 0);
+        return record.headers().allValues("x-reduct-label-" + Labels.ID).contains(parcel.id());
     }
 }

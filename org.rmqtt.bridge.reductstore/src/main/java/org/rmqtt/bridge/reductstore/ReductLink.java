@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
@@ -24,11 +25,13 @@ import org.rmqtt.bridge.settings.Table;
 /** The connection to a server, which has its buckets made and is asked now and then whether it is there. */
 final class ReductLink implements Link {
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final int MOST_BODY_BYTES = 4096;
 
     private final Site site;
     private final List<Labels> labels;
     private final List<EntryWriter> writers = new ArrayList<>();
     private HttpClient client;
+    private ScheduledThreadPoolExecutor timer;
     private long heardNanos;
 
     ReductLink(Site site) {
@@ -38,6 +41,8 @@ final class ReductLink implements Link {
 
     @Override
     public void open() throws Exception {
+        timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, site.name() + "-timer"));
+        timer.setRemoveOnCancelPolicy(true);
         if (client == null) {
             client = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
@@ -78,25 +83,29 @@ final class ReductLink implements Link {
     }
 
     /** Fails unless the status is 200 or one of these. */
-    HttpResponse<Void> call(HttpRequest.Builder request, int... expected) throws IOException, InterruptedException {
-        CompletableFuture<HttpResponse<Void>> call =
-                client.sendAsync(request.build(), HttpResponse.BodyHandlers.discarding());
+    HttpResponse<byte[]> call(HttpRequest.Builder request, int... expected) throws IOException, InterruptedException {
+        CompletableFuture<HttpResponse<byte[]>> call =
+                HttpCalls.send(client, request.build(), site.timeout(), MOST_BODY_BYTES, timer);
         try {
-            HttpResponse<Void> answer = call.get(site.timeout().toMillis(), TimeUnit.MILLISECONDS);
+            HttpResponse<byte[]> answer = call.get();
             if (answer.statusCode() != 200
                     && Arrays.stream(expected).noneMatch(status -> status == answer.statusCode())) {
                 throw new IOException(words(answer));
             }
             heardNanos = System.nanoTime();
             return answer;
-        } catch (ExecutionException | TimeoutException e) {
+        } catch (ExecutionException e) {
             throw new IOException(Words.of(e));
         } finally {
             call.cancel(true);
         }
     }
 
-    static String words(HttpResponse<Void> answer) {
+    HttpResponse<byte[]> head(String path, int... expected) throws IOException, InterruptedException {
+        return call(request(path).method("HEAD", HttpRequest.BodyPublishers.noBody()), expected);
+    }
+
+    static String words(HttpResponse<byte[]> answer) {
         return "the server says: " + answer.statusCode() + " "
                 + answer.headers().firstValue("x-reduct-error").orElse("");
     }
@@ -125,6 +134,7 @@ final class ReductLink implements Link {
     /** The client of Java 17 ends when nobody has it any more. */
     @Override
     public void close() {
+        timer.shutdownNow();
         writers.clear();
     }
 }

@@ -64,6 +64,11 @@ class ReductStoreIT extends Outages {
         return "remote.bucket = 'out'; remote.entry = 'all'";
     }
 
+    @Override
+    boolean knowsIds() {
+        return true;
+    }
+
     private HttpResponse<String> call(String path, String body) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + port + "/api/v1/b/" + path))
@@ -83,7 +88,12 @@ class ReductStoreIT extends Outages {
                 .getAsJsonObject()
                 .get("id");
         return Numbers.read(ALL, () -> {
-            HttpResponse<String> batch = call("out/all/batch?q=" + query, null);
+            HttpResponse<String> batch;
+            try {
+                batch = call("out/all/batch?q=" + query, null);
+            } catch (IOException e) {
+                throw new AssertionError("the query has no more", e);
+            }
             List<String> texts = new ArrayList<>();
             int from = 0;
             for (List<String> record : new TreeMap<>(batch.headers().map())
