@@ -218,7 +218,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 tellMoves);
         replica.observe(followers, this);
 
-        inboxes.follow(state);
+        inboxes.follow(state, ref);
         hub.join(ref, state.nodes());
         inboxes.joined();
         handovers.sendBarriers(state.appliedIndex());

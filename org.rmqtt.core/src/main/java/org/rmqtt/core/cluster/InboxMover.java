@@ -435,8 +435,8 @@ final class InboxMover implements StateObserver, Inboxes {
     }
 
     /** All sessions are where they belong: what this node is not named for goes. */
-    void follow(BrokerState state) {
-        store.follow(state.clients(), ownNode);
+    void follow(BrokerState state, NodeRef own) {
+        store.follow(state.clients(), own);
         proceed();
         isMember = true;
         lookSoon();

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.wire.CopyChangeProto;
 import org.rmqtt.wire.CopyRecordProto;
@@ -305,6 +306,18 @@ public final class CopyStore {
         }
         if (client.inbox() != null && client.inbox().isDroppedBy(ownNode)) {
             forget(client.inbox().id());
+        } else if (place != null) {
+            begin(client, ownNode);
+        }
+    }
+
+    /** The second node of a session that begins has all of it, which is nothing: also if the primary dies before it says so. */
+    private void begin(ClientRecord client, long ownNode) {
+        InboxPlace place = client.inbox();
+        if (place.isAsBegun()
+                && client.owner().id() != ownNode
+                && place.copies().contains(ownNode)) {
+            restore(new HeldInbox(client.clientId(), place.id(), HeldInbox.FIRST_SET, place.term()));
         }
     }
 
@@ -383,7 +396,8 @@ public final class CopyStore {
     // ---- this node comes into the cluster
 
     /** This node follows the shared state from now on: what it is not named for goes. */
-    public void follow(Collection<ClientRecord> all, long ownNode) {
+    public void follow(Collection<ClientRecord> all, NodeRef own) {
+        long ownNode = own.id();
         Map<Long, ClientRecord> known = new HashMap<>();
         all.stream()
                 .filter(client -> client.inbox() != null)
@@ -395,6 +409,10 @@ public final class CopyStore {
                 forget(inbox);
             }
         }
+        // these began while this node was joining, or inside a snapshot
+        known.values().stream()
+                .filter(client -> client.inbox().id() > own.incarnation())
+                .forEach(client -> begin(client, ownNode));
     }
 
     /** Whether the present primary has sent something already: it is about to name this node. */

@@ -26,6 +26,11 @@ public record InboxPlace(long id, long term, long configuration, List<Long> copi
         return copies.size() > 1 && !copies.contains(node);
     }
 
+    /** Whether primary and copies are those with which the session began. */
+    public boolean isAsBegun() {
+        return configuration == id;
+    }
+
     InboxPlace ledFrom(long index) {
         return new InboxPlace(id, index, index, copies);
     }

@@ -61,6 +61,21 @@ class InboxCopiesTest {
     }
 
     @Test
+    void aSessionGoesOnWhoseNodeDiedBeforeItHadToldTheSecondOneAnything() {
+        nodes.net().mute(3, 1);
+        nodes.net().mute(3, 2);
+        nodes.net().hold(3);
+        connect(3);
+        nodes.route("1");
+        NodeRef owner = nodes.ref(3);
+        nodes.kill(3);
+        nodes.apply(new Command.NodeDown(owner, 1));
+        nodes.route("2");
+        TestCluster.CLIENTS.forEach(
+                client -> nodes.awaitHeld(client, nodes.client(client).owner().id(), "1", "2"));
+    }
+
+    @Test
     void aClientThatComesBackIsServedBeforeAnybodyKnowsThatItsNodeIsDead() {
         connect(3);
         nodes.route("1");
