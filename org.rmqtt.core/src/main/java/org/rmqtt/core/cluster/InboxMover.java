@@ -270,7 +270,11 @@ final class InboxMover implements StateObserver, Inboxes {
             return;
         }
         if (oldOwner.id() == ownNode) {
-            leaves(client.inbox(), registry.get(client.clientId()));
+            Session session = registry.get(client.clientId());
+            if (session != null) {
+                session.transfer().lost();
+            }
+            leaves(client.inbox(), session);
         }
         if (client.owner().id() == ownNode) {
             comes(client, oldOwner.id());

@@ -99,9 +99,12 @@ final class Rerouting {
         }
     }
 
-    /** One that has followed its client before goes on as it came, by whatever subscription that was. */
+    /**
+     * One that has followed its client before goes on as it came, by whatever subscription that was. One of an earlier stay at the same
+     * node has gone on already: it would double with each move.
+     */
     private static ItemProto again(MovedClient client, ItemProto only) {
-        return only.getFollow().getClientId().equals(client.clientId())
+        return only.getFollow().getClientId().equals(client.clientId()) && only.getIndex() >= client.since()
                 ? only.toBuilder().setIndex(client.index()).build()
                 : null;
     }

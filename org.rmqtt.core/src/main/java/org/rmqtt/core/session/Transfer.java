@@ -24,6 +24,7 @@ public final class Transfer {
     private volatile long adoptedAt;
     private volatile long adoptedFrom;
     private volatile boolean fromTwo;
+    private volatile boolean isLost;
     private volatile List<Runnable> waiting;
     private volatile long expected;
     private volatile long begun;
@@ -104,7 +105,15 @@ public final class Transfer {
 
     /** Whether a message that was routed at an index is for this session here, or was for its old owner; any thread. */
     public boolean takes(long index) {
-        return gainedAt <= index;
+        return gainedAt <= index && !isLost;
+    }
+
+    /**
+     * Another node has the client; the applier's thread, before routes change. They go one by one, and what a later one still brought
+     * would overtake what an earlier one has missed, which follows the client.
+     */
+    public void lost() {
+        isLost = true;
     }
 
     /** Messages are to wait for those of the old owner from now on; the applier's thread, before routes lead here. */

@@ -26,6 +26,7 @@ class CompletionTest {
     void aMemberSaysThatRetainedMessagesAreOnTheirWay() {
         try (TestCluster nodes = new TestCluster(1)) {
             RetainedSync retained = nodes.node(1).cluster.retainedSync;
+            TestCluster.until("the node has stopped asking", retained::wasWhole);
             retained.joined();
             assertThat(view(nodes.node(1)).logReason()).contains("retained messages are still being copied");
             assertThat(retained.isWhole()).isTrue();

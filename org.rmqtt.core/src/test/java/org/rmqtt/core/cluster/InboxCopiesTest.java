@@ -14,6 +14,8 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.keep.MemoryJournal;
+import org.rmqtt.core.peer.Streams;
+import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -73,6 +75,39 @@ class InboxCopiesTest {
         nodes.route("2");
         TestCluster.CLIENTS.forEach(
                 client -> nodes.awaitHeld(client, nodes.client(client).owner().id(), "1", "2"));
+    }
+
+    @Test
+    void aMessageFollowsAClientOnceForEachMove() {
+        connect(3);
+        nodes.net().mute(1, 2);
+        nodes.net().mute(1, 3);
+        nodes.route("1");
+        int moves = 20;
+        for (int move = 0; move < moves; move++) {
+            nodes.apply(nodes.claim("c0", 2 + move % 2));
+            nodes.hop();
+        }
+        assertThat(Streams.of(nodes.node(1).cluster.hub).toCompletableFuture().join().stream()
+                        .mapToLong(lane -> lane.to().messages() + lane.to().waiting())
+                        .sum())
+                .as("with the few questions about copies")
+                .isBetween(1L + moves, 4L * moves);
+        nodes.net().mend(1, 2);
+        nodes.net().mend(1, 3);
+        nodes.awaitHeld("c0", 3, "1");
+    }
+
+    @Test
+    void aSessionTakesNothingMoreThoughItsLoopHasNotHeardOfTheMove() {
+        connect(3);
+        Session session = nodes.node(3).cluster.parts.registry().get("c0");
+        CountDownLatch busy = TestNet.block(session.loop());
+        nodes.net().commit(nodes.claim("c0", 2));
+        nodes.net().awaitApplied();
+        boolean takes = session.transfer().takes(Long.MAX_VALUE);
+        busy.countDown();
+        assertThat(takes).isFalse();
     }
 
     @Test
