@@ -24,6 +24,8 @@
     <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.acl</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -17,4 +17,9 @@ public interface FilterInterceptor {
      * @return the filter to use; the same one to leave it alone
      */
     String rewrite(ClientInfo client, String filter);
+
+    /** Whether messages of a rewritten filter are to reach the client under the topics of the filter that it has asked for. */
+    default boolean restoresTopics() {
+        return false;
+    }
 }

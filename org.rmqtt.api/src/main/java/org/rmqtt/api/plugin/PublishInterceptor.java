@@ -18,4 +18,21 @@ public interface PublishInterceptor {
      * @param message the message, as earlier interceptors left it
      */
     Interception onPublish(ClientInfo client, Message message);
+
+    /**
+     * False if no message of a topic is of interest: they cost nothing then, unless another interceptor wants them. The answer may be
+     * kept until the properties of the service change.
+     */
+    default boolean concerns(String topic) {
+        return true;
+    }
+
+    /**
+     * The topic of a message that comes without a PUBLISH: a will, when its client connects, or that of an operator.
+     *
+     * @param client null for an operator
+     */
+    default String topicOf(ClientInfo client, String topic) {
+        return topic;
+    }
 }

@@ -270,6 +270,6 @@ public final class Catalog {
     public static Section plugin(String name) {
         return name.equals(BridgeKeys.ORIGIN)
                 ? BridgeKeys.OF_ORIGIN
-                : PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.get(name));
+                : PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.getOrDefault(name, TopicKeys.SECTIONS.get(name)));
     }
 }

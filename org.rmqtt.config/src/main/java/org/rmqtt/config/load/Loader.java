@@ -16,10 +16,12 @@ import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.Section;
+import org.rmqtt.config.key.TopicKeys;
 import org.rmqtt.config.load.Findings.Where;
 import org.rmqtt.config.load.Problem.Severity;
 import org.rmqtt.config.load.Value.Source;
 import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.topic.rule.Row;
 
 /** Makes one configuration of all sources: defaults, then files, then environment, then command line. Pure. */
 public final class Loader {
@@ -40,8 +42,8 @@ public final class Loader {
 
     /** Those with an address, a wrong one too. */
     private final Set<String> addressed = new HashSet<>();
-    /** Where the keys of each plug-in with bridges stand. */
-    private final Map<String, Map<String, Where>> bridges = new LinkedHashMap<>();
+    /** Where the keys of each plug-in stand. */
+    private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
     private Loader(Sources sources) {
         this.sources = sources;
@@ -55,6 +57,7 @@ public final class Loader {
         loader.environment();
         loader.commandLine();
         loader.bridges();
+        loader.topics();
         loader.listeners();
         loader.http();
         loader.log();
@@ -73,6 +76,7 @@ public final class Loader {
         for (String plugin : List.of("rmqtt-auth-file", "rmqtt-auth-http", "rmqtt-auth-jwt", "rmqtt-ban")) {
             values.put(KeyCatalog.pid(plugin), new LinkedHashMap<>());
         }
+        TopicKeys.SECTIONS.values().forEach(section -> values.put(section.pid(), new LinkedHashMap<>()));
     }
 
     private void put(String pid, String property, Object value, Source source) {
@@ -192,9 +196,7 @@ public final class Loader {
             return;
         }
         Where where = places.apply(path);
-        if (bridges.containsKey(plugin) || BridgeKeys.has(plugin)) {
-            bridges.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
-        }
+        keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
         Section known = Catalog.plugin(plugin);
         if (known == null) {
             put(KeyCatalog.pid(plugin), path, plain(raw), source);
@@ -217,23 +219,13 @@ public final class Loader {
 
     /** The file of a plug-in that is not to start keeps no broker from starting. */
     private void bridges() {
-        List<String> started = List.of((String[])
-                values.get("org.rmqtt.plugins").get("default_startups").value());
+        List<String> started = started();
         started.stream()
                 .filter(BridgeKeys::has)
                 .forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
-        bridges.forEach((plugin, places) -> {
-            Map<String, Object> properties = new LinkedHashMap<>();
-            values.get(KeyCatalog.pid(plugin)).forEach((path, value) -> properties.put(path, value.value()));
-            for (Schema.Finding found : BridgeKeys.findings(plugin, properties)) {
-                // a table stands where its first key does
-                Where where = places.get(
-                        places.containsKey(found.path())
-                                ? found.path()
-                                : places.keySet().stream()
-                                        .filter(path -> path.startsWith(found.path() + "."))
-                                        .findFirst()
-                                        .orElseThrow());
+        keys.keySet().stream().filter(BridgeKeys::has).forEach(plugin -> {
+            for (Schema.Finding found : BridgeKeys.findings(plugin, properties(plugin))) {
+                Where where = where(plugin, found.path());
                 if (found.kind() != Schema.Kind.UNUSED || started.contains(plugin)) {
                     findings.add(
                             found.kind() == Schema.Kind.WRONG && started.contains(plugin)
@@ -244,6 +236,43 @@ public final class Loader {
                 }
             }
         });
+    }
+
+    private void topics() {
+        for (String plugin : keys.keySet()) {
+            try {
+                TopicKeys.check(plugin, properties(plugin));
+            } catch (Row.WrongException e) {
+                findings.add(
+                        started().contains(plugin) ? Severity.ERROR : Severity.WARNING,
+                        where(plugin, e.path()),
+                        e.getMessage());
+            }
+        }
+    }
+
+    private List<String> started() {
+        return List.of((String[])
+                values.get("org.rmqtt.plugins").get("default_startups").value());
+    }
+
+    private Map<String, Object> properties(String plugin) {
+        Map<String, Object> properties = new LinkedHashMap<>();
+        values.getOrDefault(KeyCatalog.pid(plugin), Map.of())
+                .forEach((path, value) -> properties.put(path, value.value()));
+        return properties;
+    }
+
+    /** A table stands where its first key does. */
+    private Where where(String plugin, String path) {
+        Map<String, Where> places = keys.get(plugin);
+        return places.get(
+                places.containsKey(path)
+                        ? path
+                        : places.keySet().stream()
+                                .filter(key -> key.startsWith(path + "."))
+                                .findFirst()
+                                .orElseThrow());
     }
 
     private void environment() {

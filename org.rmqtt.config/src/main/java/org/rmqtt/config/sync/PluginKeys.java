@@ -11,6 +11,7 @@ import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.Section;
+import org.rmqtt.config.key.TopicKeys;
 
 /** The keys of plug-ins for those who set them at run time. */
 @Component
@@ -52,6 +53,7 @@ public final class PluginKeys implements KeyCatalog {
 
     @Override
     public void check(String plugin, Map<String, ?> properties) {
+        TopicKeys.check(plugin, properties);
         if (BridgeKeys.has(plugin)) {
             Schemas.of(plugin).read(properties).usable();
         }

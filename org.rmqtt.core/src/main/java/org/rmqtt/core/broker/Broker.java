@@ -40,6 +40,7 @@ import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.metrics.ShownCounters;
 import org.rmqtt.core.obligation.ObligationRunner;
 import org.rmqtt.core.obligation.OpenWills;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -64,6 +65,7 @@ final class Broker implements AutoCloseable {
 
     private final List<SessionLoop> loops;
     private final Counters counters;
+    private final ShownCounters shownCounters;
     private final Stats stats = new Stats(this);
     private final Hooks hooks;
     private final Events events;
@@ -88,6 +90,7 @@ final class Broker implements AutoCloseable {
     Broker(long nodeId, SessionLoops sessionLoops) {
         loops = sessionLoops.all();
         counters = new Counters(loops.size());
+        shownCounters = new ShownCounters(counters);
         hooks = new Hooks(counters);
         events = new Events(counters, hooks, memory);
         memory.notices().countIn(counters);
@@ -222,6 +225,10 @@ final class Broker implements AutoCloseable {
 
     Counters counters() {
         return counters;
+    }
+
+    ShownCounters shownCounters() {
+        return shownCounters;
     }
 
     Stats stats() {

@@ -30,8 +30,10 @@ import org.rmqtt.core.cluster.GivingUp;
 import org.rmqtt.core.cluster.RouteScan;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
+import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
+import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
 import org.rmqtt.core.state.ClientRecord;
@@ -53,7 +55,11 @@ final class NodeRuntime implements BrokerRuntime {
     public CompletionStage<Boolean> publish(Message message) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
-            done.complete(broker.route(message));
+            Hooks hooks = broker.hooks();
+            done.complete(broker.route(
+                    message.origin().kind() == Origin.Kind.ADMIN
+                            ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
+                            : message));
         });
         return done;
     }
@@ -155,12 +161,17 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<List<RouteView>> routes(Predicate<RouteView> wanted, int limit) {
-        return new RouteScan(broker.cluster(), wanted, limit).start();
+        return new RouteScan(broker.cluster(), wanted.and(NodeRuntime::isShown), limit).start();
     }
 
     @Override
     public CompletionStage<List<RouteView>> subscriptions(String clientId) {
-        return broker.subscriptionsOf(clientId);
+        return broker.subscriptionsOf(clientId)
+                .thenApply(all -> all.stream().filter(NodeRuntime::isShown).toList());
+    }
+
+    private static boolean isShown(RouteView route) {
+        return !RewrittenFilters.isNote(route.text());
     }
 
     @Override
@@ -185,7 +196,7 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public Map<String, Long> counters() {
-        return broker.counters().all();
+        return broker.shownCounters().all();
     }
 
     @Override

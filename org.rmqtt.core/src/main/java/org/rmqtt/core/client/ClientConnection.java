@@ -131,6 +131,14 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return publishes;
     }
 
+    SubscribeFlow subscribes() {
+        return subscribes;
+    }
+
+    ConnectLimits limits() {
+        return contexts.limits();
+    }
+
     boolean isV5() {
         return client != null && client.version().isV5();
     }

@@ -20,15 +20,23 @@ final class ConnAckProperties {
      * @param check what applies of the CONNECT
      * @param enhanced the enhanced authentication of the connection, or null
      * @param retains whether retained messages are available
+     * @param shares whether shared subscriptions are
      */
     static PropertySet of(
-            Connect connect, ClientInfo info, ConnectCheck check, EnhancedAuthFlow enhanced, boolean retains) {
+            Connect connect,
+            ClientInfo info,
+            ConnectCheck check,
+            EnhancedAuthFlow enhanced,
+            boolean retains,
+            boolean shares) {
         if (!info.version().isV5()) {
             return PropertySet.NONE;
         }
-        PropertySet whole = of(connect, info, check, enhanced, retains, true);
+        PropertySet whole = of(connect, info, check, enhanced, retains, shares, true);
         // a client that is told of no aliases uses none; all else is a limit or an identifier that it must know
-        return size(whole) <= check.maximumPacketSize() ? whole : of(connect, info, check, enhanced, retains, false);
+        return size(whole) <= check.maximumPacketSize()
+                ? whole
+                : of(connect, info, check, enhanced, retains, shares, false);
     }
 
     private static PropertySet of(
@@ -37,6 +45,7 @@ final class ConnAckProperties {
             ConnectCheck check,
             EnhancedAuthFlow enhanced,
             boolean retains,
+            boolean shares,
             boolean aliases) {
         PropertySet.Builder properties = PropertySet.builder();
         var limits = info.connection().policy().limits();
@@ -52,6 +61,9 @@ final class ConnAckProperties {
         }
         if (!retains) {
             properties.set(Property.RETAIN_AVAILABLE, 0);
+        }
+        if (!shares) {
+            properties.set(Property.SHARED_SUBSCRIPTION_AVAILABLE, 0);
         }
         properties.set(Property.MAXIMUM_PACKET_SIZE, (long) limits.maxPacketSize());
         if (connect.clientId().isEmpty()) {

@@ -13,6 +13,7 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
@@ -51,6 +52,7 @@ final class ConnectFlow {
     private Connect connect;
     private ConnectCheck check;
     private ClientInfo info;
+    private Will will;
     private PropertySet accepted;
     private EnhancedAuthFlow enhanced;
     private Reply.Claimed claim;
@@ -160,19 +162,28 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
-        Authorization.Request will = connect.will() == null
+        will = rewritten(connect.will());
+        Authorization.Request request = will == null
                 ? null
-                : new Authorization.Request(
-                        Authorizer.Action.PUBLISH,
-                        connect.will().topic(),
-                        connect.will().qos(),
-                        connect.will().retain());
-        client.letIn(info, login, will);
+                : new Authorization.Request(Authorizer.Action.PUBLISH, will.topic(), will.qos(), will.retain());
+        client.letIn(info, login, request);
         Permission permission =
-                will == null ? Permission.UNDISPUTED : client.authorization().decide(will, this::willAuthorized);
+                will == null ? Permission.UNDISPUTED : client.authorization().decide(request, this::willAuthorized);
         if (permission != null) {
             willAuthorized(permission);
         }
+    }
+
+    private Will rewritten(Will asked) {
+        return asked == null
+                ? null
+                : new Will(
+                        services().hooks().topicOf(info, asked.topic()),
+                        asked.payload(),
+                        asked.qos(),
+                        asked.retain(),
+                        asked.delaySeconds(),
+                        asked.properties());
     }
 
     /** A will is a PUBLISH that the client asks for in advance. */
@@ -184,7 +195,9 @@ final class ConnectFlow {
             refuse(new Refusal(
                     permission.isCertain() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SERVER_UNAVAILABLE,
                     permission.explained("not authorised to publish the will to its topic")));
-        } else if (connect.cleanStart() || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)) {
+        } else if (connect.cleanStart()
+                || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
+                        && services().hooks().filterInterceptors().isEmpty()) {
             admit();
         } else {
             SubscriptionCheck.run(client, this::subscriptionsChecked);
@@ -221,13 +234,18 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node holds as many sessions as it may: " + max));
             return;
         }
-        willBytes = connect.will() == null ? 0 : Weight.of(connect.will());
+        willBytes = will == null ? 0 : Weight.of(will);
         if (willBytes > 0 && !client.memory().admitsWill(willBytes)) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "there is no memory for its will"));
             return;
         }
         accepted = ConnAckProperties.of(
-                connect, info, check, enhanced, services.retained().isAvailable());
+                connect,
+                info,
+                check,
+                enhanced,
+                services.retained().isAvailable(),
+                contexts.limits().hasSharedSubscriptions());
         if (ConnAckProperties.size(accepted) > check.maximumPacketSize()) {
             refuse(new Refusal(
                     ReasonCode.PACKET_TOO_LARGE,
@@ -245,7 +263,7 @@ final class ConnectFlow {
                 connection.id(),
                 connect.cleanStart(),
                 check.sessionExpirySeconds(),
-                connect.will(),
+                will,
                 info.connection().policy().delivery().maxQueueMessages(),
                 System.currentTimeMillis(),
                 services.cluster().inboxes().silentNodes());
@@ -400,6 +418,7 @@ final class ConnectFlow {
         } else {
             client.review().look();
         }
+        client.subscribes().onConnected();
     }
 
     /** Another node still sends the session; the claim is final, so a connection that cannot wait leaves it offline. */

@@ -5,6 +5,7 @@ public final class ConnectLimits {
     private static final int MAX_WILL_BYTES = 128 * 1024;
 
     private volatile int maxSessions;
+    private volatile boolean hasSharedSubscriptions = true;
     private volatile int maxWillBytes = MAX_WILL_BYTES;
     private volatile boolean shuttingDown;
 
@@ -33,5 +34,14 @@ public final class ConnectLimits {
 
     boolean isShuttingDown() {
         return shuttingDown;
+    }
+
+    /** Sets whether clients may begin shared subscriptions; those that they have go on. */
+    public void setSharedSubscriptions(boolean has) {
+        hasSharedSubscriptions = has;
+    }
+
+    boolean hasSharedSubscriptions() {
+        return hasSharedSubscriptions;
     }
 }

@@ -4,6 +4,8 @@ package org.rmqtt.core.client;
 enum Hold {
     /** Somebody has been asked about a packet and has not answered yet. */
     ANSWER,
+    /** Plug-ins subscribe the client. */
+    AUTO_SUBSCRIPTION,
     /** Another loop lags behind. */
     CONGESTION,
     /** Other nodes have not accepted what the client sent. */

@@ -25,6 +25,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Keeping;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.hook.Ranked;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
@@ -61,6 +62,11 @@ final class PublishFlow {
     private PublishOrder order;
 
     private boolean isFinishing;
+
+    /** The last topic that no interceptor has wanted, and of which version they were. */
+    private String untouched;
+
+    private int untouchedAt;
 
     /** A message on its way, with what of its packet decides the acknowledgement. */
     private record Incoming(Message message, QoS qos, int packetId, long delaySeconds) {
@@ -203,7 +209,7 @@ final class PublishFlow {
         } else if (levels > 0 && Topics.levels(message.topic()) > levels) {
             Incoming incoming = new Incoming(message, message.qos(), packetId, NOW);
             refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, "more than " + levels + " topic levels");
-        } else if (context.services().hooks().publishInterceptors().isEmpty() && authorization.isAllowed(message)) {
+        } else if (isUntouched(message.topic()) && authorization.isAllowed(message)) {
             accept(message, message.qos(), packetId, NOW);
         } else {
             intercept(new Incoming(message, message.qos(), packetId, NOW));
@@ -248,6 +254,18 @@ final class PublishFlow {
     }
 
     // ---- interceptors
+
+    private boolean isUntouched(String topic) {
+        Hooks hooks = context.services().hooks();
+        int version = hooks.publishInterceptors().version();
+        // messages of one publisher follow each other, with one name object
+        if (hooks.publishInterceptors().isEmpty() || topic == untouched && version == untouchedAt) {
+            return true;
+        }
+        untouchedAt = version;
+        untouched = hooks.intercepts(topic) ? null : topic;
+        return untouched != null;
+    }
 
     private void intercept(Incoming incoming) {
         intercept(incoming, context.services().hooks().publishInterceptors().all(), 0);
@@ -336,7 +354,8 @@ final class PublishFlow {
 
     // ---- the broker has the message
 
-    private void accept(Message message, QoS qos, int packetId, long delaySeconds) {
+    private void accept(Message allowed, QoS qos, int packetId, long delaySeconds) {
+        Message message = context.services().hooks().addressed(allowed);
         if (qos == QoS.EXACTLY_ONCE && !client.isOpen()) {
             // the client has not waited for whoever was asked, and brings it again
             return;

@@ -3,8 +3,9 @@ package org.rmqtt.core.client;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.QoS;
@@ -17,21 +18,31 @@ import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
+import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.hook.Ranked;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Reply;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The way of SUBSCRIBE and UNSUBSCRIBE: rewritten, checked, authorised, one command for all filters, answered; MQTT 5.0
  * sections 3.8 to 3.11. Confined to the session's loop.
  */
 final class SubscribeFlow {
+    private static final Logger LOG = LoggerFactory.getLogger(SubscribeFlow.class);
+
+    /** The packet identifier of a SUBSCRIBE that plug-ins make for the client. */
+    private static final int AUTOMATIC = 0;
+
     private final ClientConnection client;
     private final Connection connection;
     private final LoopContext context;
@@ -69,6 +80,20 @@ final class SubscribeFlow {
         }
     }
 
+    /** Subscribes what plug-ins want, before anything is read of the client. */
+    void onConnected() {
+        Hooks hooks = context.services().hooks();
+        if (hooks.autoSubscribers().isEmpty() || connection.info().isInner() || !client.isOpen()) {
+            return;
+        }
+        List<Subscribe.Entry> entries = new ArrayList<>();
+        for (Ranked.Named<AutoSubscriber> each : hooks.autoSubscribers().all()) {
+            entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(client.client()), List.of()));
+        }
+        client.hold(Hold.AUTO_SUBSCRIPTION);
+        proceed(new Pending(new Subscribe(AUTOMATIC, entries, PropertySet.NONE), authorization.stamp()));
+    }
+
     void onSubscribe(Subscribe packet) {
         context.news().subscribeReceived(client.client(), packet);
         for (Subscribe.Entry entry : packet.entries()) {
@@ -97,7 +122,9 @@ final class SubscribeFlow {
         while (pending.next < pending.codes.length) {
             int place = pending.next++;
             Subscribe.Entry entry = pending.packet.entries().get(place);
-            Optional<TopicFilter> filter = parse(rewrite(entry.filter()));
+            String text = rewrite(entry.filter());
+            Optional<TopicFilter> filter =
+                    pending.packet.packetId() == AUTOMATIC ? TopicFilter.parse(text) : parse(text);
             ReasonCode refusal = filter.isEmpty() ? ReasonCode.TOPIC_FILTER_INVALID : refusal(pending, filter.get());
             if (refusal != null) {
                 pending.codes[place] = refusal;
@@ -115,13 +142,28 @@ final class SubscribeFlow {
         String current = filter;
         for (Ranked.Named<FilterInterceptor> interceptor :
                 context.services().hooks().filterInterceptors().all()) {
-            try {
-                current = Objects.requireNonNull(interceptor.service().rewrite(client.client(), current));
-            } catch (RuntimeException | LinkageError e) {
-                context.services().hooks().failed(interceptor.name(), e);
-            }
+            String before = current;
+            current = context.services().hooks().ask(interceptor, it -> it.rewrite(client.client(), before), before);
         }
         return current;
+    }
+
+    /** Whether the client is to get the topics of the filter that it has asked for: not if wildcards have changed places. */
+    private boolean isRestored(String asked, String filter) {
+        Hooks hooks = context.services().hooks();
+        return !asked.equals(filter)
+                && Arrays.stream(hooks.filterInterceptors().all())
+                        .anyMatch(each -> hooks.ask(each, FilterInterceptor::restoresTopics, false))
+                && (asked.indexOf('+') == asked.lastIndexOf('+')
+                        || rewrite(numbered(asked)).equals(numbered(filter)));
+    }
+
+    /** A filter with another number in the place of each {@code +}. */
+    private static String numbered(String filter) {
+        String[] parts = filter.split("\\+", -1);
+        return IntStream.range(1, parts.length)
+                .mapToObj(i -> (Integer.MAX_VALUE - i) + parts[i])
+                .collect(Collectors.joining("", parts[0], ""));
     }
 
     /** Without {@code limit_subscription} the prefixes of limited filters have no meaning, as in RMQTT. */
@@ -136,12 +178,17 @@ final class SubscribeFlow {
 
     private ReasonCode refusal(Pending pending, TopicFilter filter) {
         int levels = policy.limits().maxTopicLevels();
-        if (levels > 0 && Topics.levels(filter.filter()) > levels) {
+        if (levels > 0 && Topics.levels(filter.filter()) > levels || RewrittenFilters.isNote(filter.text())) {
             return ReasonCode.TOPIC_FILTER_INVALID;
+        }
+        if (filter.isShared()
+                && !client.limits().hasSharedSubscriptions()
+                && !connection.info().isInner()) {
+            return ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED;
         }
         int max = policy.limits().maxSubscriptions();
         if (max > 0
-                && session.subscriptions() + pending.wanted.size() >= max
+                && session.subscriptions() - session.rewrites() + pending.wanted.size() >= max
                 && !context.delivery().has(session, filter)) {
             return ReasonCode.QUOTA_EXCEEDED;
         }
@@ -180,6 +227,12 @@ final class SubscribeFlow {
             QoS granted = options.qos().min(policy.limits().maxQos());
             pending.wanted.add(new Command.Filter(filter, options.withQos(granted)));
             pending.places.add(place);
+            String asked = pending.packet.entries().get(place).filter();
+            if (isRestored(asked, filter.text())) {
+                session.rewritten().add(filter.text(), asked);
+            } else {
+                session.forgetRewrite(filter.text());
+            }
         } else {
             context.counters().add(Counter.SUBSCRIBE_AUTH_ERROR);
             client.denied(request(filter, options), permission);
@@ -241,7 +294,27 @@ final class SubscribeFlow {
     }
 
     private void answer(Pending pending) {
-        connection.send(new SubAck(pending.packet.packetId(), Arrays.asList(pending.codes), PropertySet.NONE));
+        for (int i = 0; i < pending.places.size(); i++) {
+            TopicFilter filter = pending.wanted.get(i).filter();
+            if (pending.codes[pending.places.get(i)].isError()
+                    && !context.delivery().has(session, filter)) {
+                session.forgetRewrite(filter.text());
+            }
+        }
+        if (pending.packet.packetId() != AUTOMATIC) {
+            connection.send(new SubAck(pending.packet.packetId(), Arrays.asList(pending.codes), PropertySet.NONE));
+            return;
+        }
+        for (int i = 0; i < pending.codes.length; i++) {
+            if (pending.codes[i].isError() && client.nodeAccess().mayLog(context.loop())) {
+                LOG.info(
+                        "client {} is not subscribed to {}: {}",
+                        client.name(),
+                        pending.packet.entries().get(i).filter(),
+                        pending.codes[i]);
+            }
+        }
+        client.release(Hold.AUTO_SUBSCRIPTION);
     }
 
     // ---- UNSUBSCRIBE
@@ -251,11 +324,17 @@ final class SubscribeFlow {
             return;
         }
         context.news().unsubscribeReceived(client.client(), packet.filters());
-        List<String> filters = packet.filters().stream().map(this::rewrite).toList();
+        List<String> filters =
+                packet.filters().stream().map(this::subscribedFor).toList();
         Command.Unsubscribe command = new Command.Unsubscribe(
                 context.services().node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
         context.services().log().submit(command, reply -> context.loop()
                 .execute(() -> onUnsubscribed(packet, filters, reply)));
+    }
+
+    private String subscribedFor(String asked) {
+        String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(asked);
+        return known == null ? rewrite(asked) : known;
     }
 
     private void onUnsubscribed(Unsubscribe packet, List<String> filters, Reply reply) {

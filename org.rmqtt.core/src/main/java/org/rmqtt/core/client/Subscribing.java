@@ -8,12 +8,14 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.topic.DirectTopics;
 
 /** What subscribing does to a session, whoever asks for it: its client or an operator. On the session's loop but for the entries. */
 public final class Subscribing {
@@ -85,6 +87,7 @@ public final class Subscribing {
     }
 
     static void removed(Session session, String filter) {
+        session.forgetRewrite(filter);
         TopicFilter.parse(filter).ifPresent(gone -> {
             session.context().delivery().backlog().unsubscribed(session.clientId(), session, gone);
             session.outbound().unsubscribed(gone.filter());
@@ -118,7 +121,15 @@ public final class Subscribing {
         if (services.retained().count() == 0 || !services.retained().isAvailable()) {
             return;
         }
-        List<Message> found = services.retained().select(filter.filter().filter(), System.currentTimeMillis());
+        String matched = filter.filter().filter();
+        long now = System.currentTimeMillis();
+        List<Message> found = services.retained().select(matched, now);
+        for (Message own : services.retained().select(DirectTopics.of(session.clientId(), matched), now)) {
+            // behind the prefix a wildcard matches $ too
+            if (Topics.matches(matched, DirectTopics.shown(own).topic())) {
+                found.add(own);
+            }
+        }
         if (!found.isEmpty()) {
             session.outbound().replay(found, filter.options());
         }

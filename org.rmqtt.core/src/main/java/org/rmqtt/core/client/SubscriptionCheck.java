@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 
 /** Asks whether a client may have the subscriptions of its session, one after the other. Confined to the connection's loop. */
@@ -19,6 +20,7 @@ final class SubscriptionCheck {
     private final Consumer<SubscriptionCheck> then;
     private final List<String> allowed = new ArrayList<>();
     private final Map<RouteView, Permission> denied = new LinkedHashMap<>();
+    private final List<String> notes = new ArrayList<>(0);
     private Iterator<RouteView> left;
     private boolean isCertain = true;
 
@@ -52,6 +54,10 @@ final class SubscriptionCheck {
                 return;
             }
             RouteView next = left.next();
+            if (RewrittenFilters.isNote(next.text())) {
+                notes.add(next.text());
+                continue;
+            }
             Permission permission = client.authorization().decide(request(next), later -> {
                 take(next, later);
                 proceed();
@@ -88,12 +94,13 @@ final class SubscriptionCheck {
 
     /** How many there were. */
     int count() {
-        return allowed.size() + denied.size();
+        return allowed.size() + denied.size() + notes.size();
     }
 
     /** Ends those that are denied; what they have brought is not sent any more. The session is attached. */
     void enforce() {
         Session session = client.session();
+        notes.forEach(note -> session.rewritten().read(note));
         denied.forEach((subscription, permission) -> {
             client.denied(request(subscription), permission);
             client.context().counters().add(Counter.SUBSCRIPTION_REVOKED);

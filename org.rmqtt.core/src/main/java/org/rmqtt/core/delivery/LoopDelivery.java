@@ -25,6 +25,7 @@ import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * Routes messages from one loop: to sessions of the same loop directly, to those of another loop with one hand-over for
@@ -160,7 +161,7 @@ public final class LoopDelivery {
             keeping.track(message);
         }
         keeping.end();
-        if (backlog.isOn()) {
+        if (backlog.isOn() && !DirectTopics.is(message.topic())) {
             backlog.routed(message, RoutingTable.moment(matched.version, routedAt));
         }
         return any;

@@ -3,6 +3,7 @@ package org.rmqtt.core.delivery;
 import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * What topics matched lately, for one loop: publishers repeat their topics. An entry counts as long as no filter came or
@@ -21,6 +22,11 @@ final class MatchCache {
         long version = table.version();
         // messages of one publisher follow each other, with one name object
         if (topic != lastTopic || lastMatch.version != version) {
+            if (DirectTopics.is(topic)) {
+                // clients come and go without another version
+                table.match(topic, collector::add);
+                return collector.take(version);
+            }
             lastMatch = find(table, topic, version);
             lastTopic = topic;
         }

@@ -14,6 +14,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.plugin.Addressing;
+import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authenticator;
@@ -100,6 +102,10 @@ public final class HookRegistrar {
         hooks.publishInterceptors().add(reference, service);
     }
 
+    void updatedPublishInterceptor(ServiceReference<PublishInterceptor> reference) {
+        hooks.publishInterceptors().changed();
+    }
+
     void removePublishInterceptor(ServiceReference<PublishInterceptor> reference) {
         hooks.publishInterceptors().remove(reference);
     }
@@ -107,6 +113,10 @@ public final class HookRegistrar {
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addFilterInterceptor(ServiceReference<FilterInterceptor> reference, FilterInterceptor service) {
         hooks.filterInterceptors().add(reference, service);
+    }
+
+    void updatedFilterInterceptor(ServiceReference<FilterInterceptor> reference) {
+        hooks.filterInterceptors().changed();
     }
 
     void removeFilterInterceptor(ServiceReference<FilterInterceptor> reference) {
@@ -124,5 +134,23 @@ public final class HookRegistrar {
         if (reference.getProperty(EnhancedAuthenticator.METHOD) instanceof String method) {
             hooks.removeEnhanced(method, service);
         }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAddressing(ServiceReference<Addressing> reference, Addressing service) {
+        hooks.addressings().add(reference, service);
+    }
+
+    void removeAddressing(ServiceReference<Addressing> reference) {
+        hooks.addressings().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAutoSubscriber(ServiceReference<AutoSubscriber> reference, AutoSubscriber service) {
+        hooks.autoSubscribers().add(reference, service);
+    }
+
+    void removeAutoSubscriber(ServiceReference<AutoSubscriber> reference) {
+        hooks.autoSubscribers().remove(reference);
     }
 }

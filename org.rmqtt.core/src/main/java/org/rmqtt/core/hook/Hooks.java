@@ -2,14 +2,20 @@ package org.rmqtt.core.hook;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.plugin.Addressing;
+import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.topic.DirectTopics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +29,8 @@ public final class Hooks {
     private final Ranked<Gatekeeper> gatekeepers = new Ranked<>();
     private final Ranked<PublishInterceptor> publishInterceptors = new Ranked<>();
     private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
+    private final Ranked<Addressing> addressings = new Ranked<>();
+    private final Ranked<AutoSubscriber> autoSubscribers = new Ranked<>();
     private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
@@ -72,6 +80,64 @@ public final class Hooks {
     /** The filter interceptors. */
     public Ranked<FilterInterceptor> filterInterceptors() {
         return filterInterceptors;
+    }
+
+    /** Those who say which topics name a receiver. */
+    public Ranked<Addressing> addressings() {
+        return addressings;
+    }
+
+    /** Those who subscribe clients when they connect. */
+    public Ranked<AutoSubscriber> autoSubscribers() {
+        return autoSubscribers;
+    }
+
+    /** What a plug-in answers; something else if it throws or has no answer. */
+    public <T, R> R ask(Ranked.Named<T> plugin, Function<T, R> question, R otherwise) {
+        try {
+            R answer = question.apply(plugin.service());
+            return answer == null ? otherwise : answer;
+        } catch (RuntimeException | LinkageError e) {
+            failed(plugin.name(), e);
+            return otherwise;
+        }
+    }
+
+    /** Whether any interceptor wants to see the messages of a topic. */
+    public boolean intercepts(String topic) {
+        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
+            if (ask(each, interceptor -> interceptor.concerns(topic), true)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** See {@link PublishInterceptor#topicOf}. */
+    public String topicOf(ClientInfo client, String topic) {
+        String current = topic;
+        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
+            String before = current;
+            current = ask(each, interceptor -> interceptor.topicOf(client, before), before);
+        }
+        return current;
+    }
+
+    /** A message as it is routed: for one client if its topic names one. */
+    public Message addressed(Message message) {
+        for (Ranked.Named<Addressing> each : addressings.all()) {
+            Message direct = ask(
+                    each,
+                    addressing -> {
+                        Addressing.Address to = addressing.of(message.topic());
+                        return to == null ? null : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+                    },
+                    null);
+            if (direct != null) {
+                return direct;
+            }
+        }
+        return message;
     }
 
     /** The enhanced authenticator of a method, or null. */

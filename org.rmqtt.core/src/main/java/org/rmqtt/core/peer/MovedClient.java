@@ -10,6 +10,7 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.Subscription;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.QueuedProto;
@@ -29,7 +30,10 @@ public record MovedClient(
 
     /** What goes to the new node for a message that the client is entitled to; null if it is not. */
     ItemProto follow(Message message) {
-        QoS qos = null;
+        QoS qos = DirectTopics.is(message.topic())
+                        && DirectTopics.client(message.topic()).equals(clientId)
+                ? message.qos()
+                : null;
         boolean retain = false;
         List<Integer> ids = new ArrayList<>(1);
         for (Subscription each : subscriptions) {

@@ -2,6 +2,7 @@ package org.rmqtt.core.routing;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -12,6 +13,7 @@ import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.Subscription;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.core.topic.FilterTree;
 
 /**
@@ -29,6 +31,9 @@ public final class RoutingTable implements StateObserver {
     private final FilterTree<FilterRoutes> tree = new FilterTree<>();
     private final Map<Long, RemoteNode> cleanRemotes = new HashMap<>();
     private final Map<Long, RemoteNode> persistentRemotes = new HashMap<>();
+    /** The node of each client, this one too, for {@link DirectTopics}. */
+    private final Map<String, RemoteNode> homes = new ConcurrentHashMap<>();
+
     private final LongAdder filters = new LongAdder();
     private final LongAdder subscriptions = new LongAdder();
     private final LongAdder sharedSubscriptions = new LongAdder();
@@ -56,6 +61,7 @@ public final class RoutingTable implements StateObserver {
     /** Takes in a whole state; before anybody reads this table. */
     public void fill(BrokerState state) {
         for (ClientRecord client : state.clients()) {
+            changed(client);
             for (Subscription subscription : client.subscriptions()) {
                 subscription.setRoute(null);
                 subscribed(client, subscription);
@@ -156,7 +162,30 @@ public final class RoutingTable implements StateObserver {
 
     /** Gets the routes of each filter that matches a topic name. */
     public void match(String topic, Consumer<FilterRoutes> sink) {
-        tree.match(topic, sink);
+        if (!DirectTopics.is(topic)) {
+            tree.match(topic, sink);
+            return;
+        }
+        String clientId = DirectTopics.client(topic);
+        RemoteNode home = homes.get(clientId);
+        if (home != null && home.id() != ownNode) {
+            sink.accept(home);
+            return;
+        }
+        LocalClient client = home == null ? null : localClients.apply(clientId);
+        if (client != null) {
+            sink.accept(new LocalSubscription(client, Subscription.DIRECT, 0));
+        }
+    }
+
+    @Override
+    public void changed(ClientRecord client) {
+        homes.put(client.clientId(), nodeOf(client));
+    }
+
+    @Override
+    public void removed(ClientRecord client, Removal why) {
+        homes.remove(client.clientId());
     }
 
     /**
@@ -222,15 +251,19 @@ public final class RoutingTable implements StateObserver {
     }
 
     private FilterRoutes alone(ClientRecord client, Subscription subscription) {
-        long node = client.owner().id();
-        if (node == ownNode) {
+        if (client.owner().id() == ownNode) {
             return localRoute(client, subscription);
         }
-        RemoteNode remote = client.expirySeconds() > 0
-                ? persistentRemotes.computeIfAbsent(node, id -> new RemoteNode(id, true))
-                : cleanRemotes.computeIfAbsent(node, id -> new RemoteNode(id, false));
+        RemoteNode remote = nodeOf(client);
         subscription.setRoute(remote);
         return remote;
+    }
+
+    private RemoteNode nodeOf(ClientRecord client) {
+        long node = client.owner().id();
+        return client.expirySeconds() > 0
+                ? persistentRemotes.computeIfAbsent(node, id -> new RemoteNode(id, true))
+                : cleanRemotes.computeIfAbsent(node, id -> new RemoteNode(id, false));
     }
 
     /** The routes of a filter with room for more than one subscriber. */
@@ -288,6 +321,7 @@ public final class RoutingTable implements StateObserver {
         if (client.owner().id() == ownNode && oldOwner.id() != ownNode) {
             lastGain = applying;
         }
+        changed(client);
         for (Subscription subscription : client.subscriptions()) {
             String filter = subscription.matched();
             FilterRoutes routes = tree.get(filter);

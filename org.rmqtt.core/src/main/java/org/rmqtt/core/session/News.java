@@ -13,6 +13,7 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.event.EventType;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * What happens to the clients and sessions of one loop: counted, and told to the listeners that want it. An event that
@@ -166,7 +167,8 @@ public final class News {
         if (wants(EventType.MESSAGE_PUBLISHED)) {
             emit(
                     EventType.MESSAGE_PUBLISHED,
-                    new BrokerEvent.MessagePublished(message, packetId, hasSubscribers, message.createdMillis()));
+                    new BrokerEvent.MessagePublished(
+                            DirectTopics.shown(message), packetId, hasSubscribers, message.createdMillis()));
         }
     }
 
@@ -176,7 +178,12 @@ public final class News {
             emit(
                     EventType.MESSAGE_DELIVERED,
                     new BrokerEvent.MessageDelivered(
-                            session.client(), message, qos, retain, packetId, System.currentTimeMillis()));
+                            session.client(),
+                            DirectTopics.shown(message),
+                            qos,
+                            retain,
+                            packetId,
+                            System.currentTimeMillis()));
         }
     }
 
@@ -187,7 +194,7 @@ public final class News {
                     EventType.MESSAGE_ACKED,
                     new BrokerEvent.MessageAcked(
                             session.client(),
-                            inflight.message,
+                            DirectTopics.shown(inflight.message),
                             inflight.qos,
                             inflight.retain,
                             inflight.packetId,
@@ -208,7 +215,11 @@ public final class News {
             emit(
                     EventType.MESSAGE_QUEUED,
                     new BrokerEvent.MessageQueued(
-                            session.clientId(), session.client(), message, qos, System.currentTimeMillis()));
+                            session.clientId(),
+                            session.client(),
+                            DirectTopics.shown(message),
+                            qos,
+                            System.currentTimeMillis()));
         }
     }
 
@@ -247,7 +258,11 @@ public final class News {
             emit(
                     EventType.MESSAGE_DROPPED,
                     new BrokerEvent.MessageDropped(
-                            session.clientId(), session.client(), message, reason, System.currentTimeMillis()));
+                            session.clientId(),
+                            session.client(),
+                            DirectTopics.shown(message),
+                            reason,
+                            System.currentTimeMillis()));
         }
     }
 }

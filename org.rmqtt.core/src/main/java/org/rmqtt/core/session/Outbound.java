@@ -239,7 +239,9 @@ public final class Outbound {
             return false;
         }
         int packetId = qos == QoS.AT_MOST_ONCE ? 0 : kept == null ? window.nextId() : kept.packetId();
-        if (!connection.publish(message, frames, qos, retain, false, packetId, subscriptionIds)) {
+        Message shown = feed == null ? session.shown(message) : message;
+        if (!connection.publish(
+                shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
             news().dropped(session, message, DropReason.TOO_LARGE);
             SharedCopies.settled(session, share);
             settle(kept);
@@ -554,7 +556,7 @@ public final class Outbound {
 
     private boolean repeat(Inflight inflight) {
         return connection.publish(
-                inflight.message,
+                feed == null ? session.shown(inflight.message) : inflight.message,
                 null,
                 inflight.qos,
                 inflight.retain,

@@ -21,6 +21,7 @@ import org.rmqtt.core.journal.Shelf;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * The session of one client on this node, MQTT 5.0 section 4.1. It belongs to one loop for its whole life; a connection
@@ -36,6 +37,7 @@ public final class Session implements LocalClient {
     private final PacketIdSet unreleased = new PacketIdSet();
     private final Transfer transfer = new Transfer(this);
     private EarlierMessages earlier;
+    private RewrittenFilters rewritten;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
     /** Null unless the shared state names copies of the inbox. */
@@ -282,6 +284,31 @@ public final class Session implements LocalClient {
         return earlier;
     }
 
+    /** Its filters that interceptors have rewritten. */
+    public RewrittenFilters rewritten() {
+        rewritten = rewritten == null ? new RewrittenFilters(this) : rewritten;
+        return rewritten;
+    }
+
+    /** How many of its {@link #subscriptions} are notes of those. */
+    public int rewrites() {
+        return rewritten == null ? 0 : rewritten.size();
+    }
+
+    /** The client does not have a filter in the place of another one. */
+    public void forgetRewrite(String filter) {
+        if (rewritten != null) {
+            rewritten.remove(filter);
+        }
+    }
+
+    /** A message with the topic that the client is to see. */
+    Message shown(Message message) {
+        return rewritten == null || DirectTopics.is(message.topic())
+                ? DirectTopics.shown(message)
+                : rewritten.shown(message);
+    }
+
     SessionConnection connection() {
         return connection;
     }
@@ -323,7 +350,7 @@ public final class Session implements LocalClient {
                 millis(connectedSeconds),
                 current == null ? millis(disconnectedSeconds) : 0,
                 current == null ? disconnectedReason : null,
-                subscriptions,
+                subscriptions - rewrites(),
                 outbound.queued(),
                 outbound.maxQueued(),
                 outbound.inflight(),

@@ -32,7 +32,11 @@ public final class SessionWills implements WillPublisher {
             return;
         }
         LoopContext context = session.context();
-        context.route(message(will, context.services().node().id()), 0);
+        context.route(
+                context.services()
+                        .hooks()
+                        .addressed(message(will, context.services().node().id())),
+                0);
         Ticket ticket = context.delivery().ticket();
         // a session that goes to another node waits for this, too
         session.transfer().beginPublishing();

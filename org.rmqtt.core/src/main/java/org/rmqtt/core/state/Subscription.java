@@ -1,10 +1,15 @@
 package org.rmqtt.core.state;
 
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 
 /** One subscription of one client. Written by the applier only. */
 public final class Subscription {
+    /** The one that each client has without asking, for messages that name it as their receiver. */
+    public static final Subscription DIRECT =
+            new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.EXACTLY_ONCE));
+
     private final Object filter;
     private SubscriptionOptions options;
     private Object route;

@@ -32,6 +32,7 @@ import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * Three or five brokers of a cluster that suffer one {@link Fault} after the other, while clients with persistent sessions publish,
@@ -56,6 +57,11 @@ class ClusterFaultsTest {
     private static final List<String> PUBLISHERS = List.of("p1", "p2", "p3");
     private static final List<String> SUBSCRIBERS = List.of("s1", "s2", "s3", "away");
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
+
+    /** Its messages name a receiver, which has no subscription. */
+    private static final String SENDER = "p4";
+
+    private static final String RECEIVER = "receiver";
 
     private final Map<String, TestClient> clients = new LinkedHashMap<>();
     private final Map<String, Long> homes = new HashMap<>();
@@ -134,13 +140,13 @@ class ClusterFaultsTest {
     // ---- what clients do
 
     private void begin() throws Exception {
-        for (String name : Stream.of(PUBLISHERS, SUBSCRIBERS, MEMBERS)
+        for (String name : Stream.of(PUBLISHERS, SUBSCRIBERS, MEMBERS, List.of(SENDER, RECEIVER))
                 .flatMap(List::stream)
                 .toList()) {
             clients.put(name, new TestClient(name));
             homes.put(name, 1L + random.nextInt(nodes));
             connect(name).get(10, TimeUnit.SECONDS);
-            if (!PUBLISHERS.contains(name)) {
+            if (SUBSCRIBERS.contains(name) || MEMBERS.contains(name)) {
                 String share = MEMBERS.contains(name) ? "$share/g/" : "";
                 clients.get(name).subscribe(share + "two/#", QoS.EXACTLY_ONCE).get(10, TimeUnit.SECONDS);
                 clients.get(name).subscribe(share + "one/#", QoS.AT_LEAST_ONCE).get(10, TimeUnit.SECONDS);
@@ -169,12 +175,12 @@ class ClusterFaultsTest {
 
     private void live(int steps) {
         for (int step = 0; step < steps; step++) {
-            String publisher = PUBLISHERS.get(random.nextInt(PUBLISHERS.size()));
+            String publisher = random.nextInt(6) == 0 ? SENDER : PUBLISHERS.get(random.nextInt(PUBLISHERS.size()));
             boolean twice = random.nextBoolean();
             String text = publisher + (twice ? " two " : " one ") + next;
+            String topic = publisher.equals(SENDER) ? DirectTopics.of(RECEIVER, "one/x") : twice ? "two/x" : "one/x";
             if (next < most
-                    && clients.get(publisher)
-                            .publish(twice ? "two/x" : "one/x", text, twice ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE)) {
+                    && clients.get(publisher).publish(topic, text, twice ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE)) {
                 next++;
             }
             List<String> names = List.copyOf(clients.keySet());
@@ -356,10 +362,16 @@ class ClusterFaultsTest {
         }
         for (String name : SUBSCRIBERS) {
             List<String> taken = clients.get(name).taken();
-            judge(name, taken);
+            judge(name, acknowledged(), taken);
+            assertThat(taken).noneMatch(text -> text.startsWith(SENDER));
             PUBLISHERS.forEach(publisher -> judgeOrder(name, taken, publisher));
         }
-        judge("the group", group());
+        judge("the group", acknowledged(), group());
+        judge(
+                RECEIVER,
+                clients.get(SENDER).acknowledged(),
+                clients.get(RECEIVER).taken());
+        judgeOrder(RECEIVER, clients.get(RECEIVER).taken(), SENDER);
         assertThat(acknowledged().stream().filter(Predicate.not(Set.copyOf(fed)::contains)))
                 .as("lost by the feed after %s", story)
                 .isEmpty();
@@ -394,13 +406,15 @@ class ClusterFaultsTest {
         return clients.values().stream().allMatch(TestClient::isQuiet)
                 && Set.copyOf(group()).containsAll(acknowledged())
                 && Set.copyOf(fed).containsAll(acknowledged())
+                && Set.copyOf(clients.get(RECEIVER).taken())
+                        .containsAll(clients.get(SENDER).acknowledged())
                 && SUBSCRIBERS.stream()
                         .allMatch(name -> Set.copyOf(clients.get(name).taken()).containsAll(acknowledged()))
                 && clients.values().stream().allMatch(TestClient::isQuiet);
     }
 
-    private void judge(String who, List<String> taken) {
-        List<String> lost = new ArrayList<>(acknowledged());
+    private void judge(String who, List<String> owed, List<String> taken) {
+        List<String> lost = new ArrayList<>(owed);
         lost.removeAll(taken);
         assertThat(lost).as("lost by %s after %s", who, story).isEmpty();
         Set<String> seen = new HashSet<>();

@@ -181,12 +181,12 @@ final class NodeActions {
 
     private JsonObject features() {
         JsonObject features = new JsonObject();
-        features.addProperty("retain", !plugins.isOff("rmqtt-retainer"));
-        features.addProperty("message_storage", false);
-        features.addProperty("session_storage", false);
+        features.addProperty("retain", plugins.isOn("rmqtt-retainer"));
+        features.addProperty("message_storage", plugins.isOn("rmqtt-message-storage"));
+        features.addProperty("session_storage", plugins.isOn("rmqtt-session-storage"));
         features.addProperty("delayed", true);
-        features.addProperty("shared_subscription", true);
-        features.addProperty("auto_subscription", false);
+        features.addProperty("shared_subscription", plugins.isOn("rmqtt-shared-subscription"));
+        features.addProperty("auto_subscription", plugins.isOn("rmqtt-auto-subscription"));
         return features;
     }
 

@@ -51,10 +51,10 @@ final class PluginActions {
         this.executor = executor;
     }
 
-    /** Whether a part of the core has been switched off. */
-    boolean isOff(String name) {
+    /** Whether a plug-in runs. */
+    boolean isOn(String name) {
         return registry.plugins().stream()
-                .anyMatch(each -> each.name().equals(name) && each.state() == PluginView.State.STOPPED);
+                .anyMatch(each -> each.name().equals(name) && each.state() == PluginView.State.ACTIVE);
     }
 
     CompletionStage<JsonElement> run(String what, JsonObject with) {
@@ -90,11 +90,9 @@ final class PluginActions {
                 // files are read when they change; what Config Admin has is what acts
                 return new JsonPrimitive("ok");
             case "plugin.load":
-                refuseBuiltIn(view);
                 registry.start(name);
                 return new JsonPrimitive("ok");
             case "plugin.unload":
-                refuseBuiltIn(view);
                 if (name.equals(HttpApi.NAME)) {
                     throw ApiException.bad("the HTTP API cannot stop itself; the console and the shell can");
                 }
@@ -102,12 +100,6 @@ final class PluginActions {
                 return new JsonPrimitive(true);
             default:
                 throw ApiException.bad("a node cannot be asked for " + what);
-        }
-    }
-
-    private static void refuseBuiltIn(PluginView view) {
-        if (view.state() == PluginView.State.BUILT_IN) {
-            throw ApiException.bad("plug-in " + view.name() + " is part of the core: it neither starts nor stops");
         }
     }
 

@@ -153,8 +153,7 @@ class HttpApiBadInputIT {
                 "PUT    | /plugins/1/rmqtt-sys-topic/config | {\"publish_interval\":\"1\"} | 400 | publish_interval = 1:",
                 "PUT    | /plugins/1/rmqtt-sys-topic/config | {\"publish_qoz\":1} | 400 | did you mean publish_qos?",
                 "PUT    | /plugins/1/rmqtt-http-api/config | {\"storage.type\":\"redb\"} | 400 | storage.type has no effect",
-                "PUT    | /plugins/1/rmqtt-sys-topic/config | | 400 | the body is missing",
-                "PUT    | /plugins/1/rmqtt-counter/load | | 400 | part of the core"
+                "PUT    | /plugins/1/rmqtt-sys-topic/config | | 400 | the body is missing"
             })
     void badInputIsNamed(String method, String path, String body, int status, String message) throws Exception {
         Answer answer = api.call(method, path.strip(), body);

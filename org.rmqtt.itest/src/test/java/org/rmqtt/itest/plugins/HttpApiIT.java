@@ -191,7 +191,7 @@ class HttpApiIT {
         Map<String, JsonObject> plugins = rows(api.get("/plugins/1")).stream()
                 .collect(Collectors.toMap(row -> row.get("name").getAsString(), row -> row));
         assertThat(plugins.get(NAME).get("active").getAsBoolean()).isTrue();
-        assertThat(plugins.get("rmqtt-counter").get("immutable").getAsBoolean()).isTrue();
+        assertThat(plugins.get("rmqtt-counter").get("active").getAsBoolean()).isTrue();
         assertThat(api.call("PUT", "/plugins/1/rmqtt-sys-topic/load", null).text())
                 .isEqualTo("ok");
         assertThat(api.get("/plugins/1/rmqtt-sys-topic").object().get("state").getAsString())
@@ -211,8 +211,7 @@ class HttpApiIT {
                 .isEqualTo("7s");
         assertThat(api.call("PUT", "/plugins/1/rmqtt-sys-topic/unload", null).text())
                 .isEqualTo("true");
-        assertThat(api.call("PUT", "/plugins/1/rmqtt-counter/unload", null).status())
-                .isEqualTo(400);
+
         assertThat(api.call("PUT", "/plugins/1/" + NAME + "/unload", null).text())
                 .contains("cannot stop itself");
     }

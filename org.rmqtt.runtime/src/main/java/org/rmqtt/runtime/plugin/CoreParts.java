@@ -4,8 +4,11 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
+import org.osgi.util.promise.Promise;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.PluginView.State;
 
@@ -14,7 +17,13 @@ import org.rmqtt.api.broker.PluginView.State;
  * each, which is enabled or disabled. They are on unless somebody says otherwise. Any thread.
  */
 final class CoreParts {
-    private static final Map<String, String> COMPONENTS = Map.of("rmqtt-retainer", "org.rmqtt.retainer.available");
+    private static final Map<String, String> COMPONENTS = Map.of(
+            "rmqtt-retainer",
+            "org.rmqtt.retainer.available",
+            "rmqtt-shared-subscription",
+            "org.rmqtt.shared.subscription.available",
+            "rmqtt-counter",
+            "org.rmqtt.counter.available");
 
     private final ServiceComponentRuntime components;
     private Set<String> leftOut = Set.of();
@@ -34,20 +43,23 @@ final class CoreParts {
         }
     }
 
-    /** Switches a part on or off, a moment after this returns; false if the name is not one of these. */
+    /** Switches a part on or off; false if the name is not one of these. */
     boolean turn(String name, boolean on) {
         String component = COMPONENTS.get(name);
         if (component == null) {
             return false;
         }
         for (ComponentDescriptionDTO part : descriptions(component)) {
-            if (on) {
-                components.enableComponent(part);
-            } else {
-                components.disableComponent(part);
-            }
+            await(on ? components.enableComponent(part) : components.disableComponent(part));
         }
         return true;
+    }
+
+    /** So that the first client after it sees the change; not for long, since the thread that makes it may be this one. */
+    private static void await(Promise<Void> change) {
+        CompletableFuture<Void> done = new CompletableFuture<>();
+        change.onResolve(() -> done.complete(null));
+        done.completeOnTimeout(null, 1, TimeUnit.SECONDS).join();
     }
 
     /** Whether a name is one of these. */

@@ -80,7 +80,7 @@ public final class PluginStarter {
     }
 
     /** RMQTT starts these whatever the list says. */
-    private static final List<String> UNLISTED = List.of("rmqtt-counter", "rmqtt-http-api");
+    private static final List<String> UNLISTED = List.of("rmqtt-http-api");
 
     /** Started before clients can connect whatever the list says: what they left behind has to be there, and the rules. */
     private static final List<String> FIRST = List.of("rmqtt-session-storage", "rmqtt-acl", "rmqtt-ban");

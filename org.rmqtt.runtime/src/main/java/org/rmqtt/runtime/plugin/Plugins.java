@@ -33,8 +33,6 @@ import org.slf4j.LoggerFactory;
 
 /** The plug-ins among the bundles of the framework. Any thread. */
 final class Plugins implements PluginRegistry {
-    /** Names of RMQTT plug-ins whose work the core does itself. */
-    private static final Set<String> BUILT_IN = Set.of("rmqtt-shared-subscription", "rmqtt-counter");
 
     private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
     private static final String AWAITED = "RMQTT-Awaited";
@@ -142,7 +140,7 @@ final class Plugins implements PluginRegistry {
         for (Bundle bundle : context.getBundles()) {
             names(bundle).forEach(name -> views.add(view(name, bundle)));
         }
-        BUILT_IN.forEach(name -> views.add(new PluginView(name, "", State.BUILT_IN, "")));
+
         views.addAll(parts.views());
         Set<String> known = views.stream().map(PluginView::name).collect(Collectors.toSet());
         for (String name : asked()) {
@@ -208,7 +206,7 @@ final class Plugins implements PluginRegistry {
 
     @Override
     public void start(String name) throws PluginException {
-        if (BUILT_IN.contains(name) || parts.turn(name, true)) {
+        if (parts.turn(name, true)) {
             return;
         }
         Bundle bundle;
@@ -297,9 +295,7 @@ final class Plugins implements PluginRegistry {
 
     @Override
     public void stop(String name) throws PluginException {
-        if (BUILT_IN.contains(name)) {
-            throw new PluginException("plug-in " + name + " is part of the core and cannot be stopped", null);
-        }
+
         if (parts.turn(name, false)) {
             return;
         }

@@ -1,0 +1,21 @@
+package org.rmqtt.api.plugin;
+
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Says which topics name one client as the receiver of their messages. That client gets them without a subscription, on whatever node,
+ * and nobody else does. Asked after interceptors and authorisers, which so see the whole topic. Called on a loop: it must be quick
+ * and must not block. If it throws, the topic is an ordinary one.
+ */
+@ConsumerType
+public interface Addressing {
+    /**
+     * One receiver.
+     *
+     * @param topic the topic name that it sees
+     */
+    record Address(String clientId, String topic) {}
+
+    /** The receiver that a topic names; null for an ordinary topic. */
+    Address of(String topic);
+}

@@ -1,0 +1,59 @@
+package org.rmqtt.topic;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.condition.Condition;
+import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.topic.rule.AutoFilter;
+
+/** The plug-in that subscribes clients when they connect. */
+@Component(
+        name = "org.rmqtt.auto.subscription",
+        service = {AutoSubscriber.class, Readiness.class, PluginFigures.class},
+        immediate = true,
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+public final class AutoSubscription extends TopicPlugin implements AutoSubscriber {
+    private static final String NAME = "rmqtt-auto-subscription";
+
+    private volatile List<AutoFilter> filters = List.of();
+
+    /** Begins with the list of the file. */
+    @Activate
+    public AutoSubscription(
+            Map<String, Object> properties, @Reference(target = STARTED + NAME + ")") Condition started) {
+        super(NAME);
+        modified(properties);
+    }
+
+    @Modified
+    void modified(Map<String, Object> properties) {
+        configure(settings -> filters = AutoFilter.all(properties));
+    }
+
+    @Override
+    public List<Subscribe.Entry> subscriptions(ClientInfo client) {
+        List<Subscribe.Entry> entries = new ArrayList<>();
+        for (AutoFilter filter : filters) {
+            Subscribe.Entry entry = filter.of(client);
+            if (entry == null) {
+                skip(
+                        "client {} is not subscribed to {}: a name is missing, or would widen it",
+                        client.clientId(),
+                        filter.text());
+            } else {
+                entries.add(entry);
+            }
+        }
+        return entries;
+    }
+}

@@ -1,0 +1,2 @@
+/** The three plug-ins that work on topics. */
+package org.rmqtt.topic;
