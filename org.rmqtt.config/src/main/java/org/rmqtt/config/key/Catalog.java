@@ -16,7 +16,7 @@ public final class Catalog {
     public static final String LISTENER_PID = "org.rmqtt.transport.listener";
 
     /** The kinds of listener that this broker has. */
-    public static final List<String> LISTENER_KINDS = List.of("tcp", "tls", "ws", "wss");
+    public static final List<String> LISTENER_KINDS = List.of("tcp", "tls", "ws", "wss", "quic");
 
     private static final String NO_TASKS = "there is no global task executor; every queue has a bound of its own";
     private static final String NO_BUSY = "overload is met by limits of listeners, queues and reading";
@@ -141,7 +141,7 @@ public final class Catalog {
             Key.of("delayed_publish", BOOL),
             Key.of("allow_control_characters", BOOL),
             Key.of("ws_path", TEXT),
-            Key.without("idle_timeout", "it belongs to QUIC, which this broker does not have yet"));
+            Key.of("idle_timeout", new ValueType.Duration("1s", "1d")));
 
     private static final String NO_STORE = "retained messages are kept where rmqtt-session-storage keeps sessions";
 

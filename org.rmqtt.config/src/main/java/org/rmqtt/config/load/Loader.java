@@ -124,12 +124,13 @@ public final class Loader {
             return;
         }
         String name = parts.kind() + "." + parts.name();
-        if (parts.kind().equals("quic")) {
-            if (parts.key().equals("addr")) {
-                findings.add(Severity.WARNING, where, LISTENER + "." + name + " is ignored: there is no QUIC yet");
-            }
-        } else if (!Catalog.LISTENER_KINDS.contains(parts.kind())) {
-            unknown(path, where, List.of("listener.tcp", "listener.tls", "listener.ws", "listener.wss"));
+        if (!Catalog.LISTENER_KINDS.contains(parts.kind())) {
+            unknown(
+                    path,
+                    where,
+                    Catalog.LISTENER_KINDS.stream()
+                            .map(kind -> LISTENER + "." + kind)
+                            .toList());
         } else {
             String pid = Catalog.LISTENER_PID + "~" + name;
             listeners.putIfAbsent(name, where);
@@ -353,7 +354,7 @@ public final class Loader {
     private void listener(String pid, String name) {
         String kind = name.substring(0, name.indexOf('.'));
         Map<String, Value> properties = values.get(pid);
-        boolean secure = kind.equals("tls") || kind.equals("wss");
+        boolean secure = kind.equals("tls") || kind.equals("wss") || kind.equals("quic");
         Where where = listeners.getOrDefault(name, findings.at("configuration"));
         if (secure && isEmpty(properties.get("cert")) && isEmpty(properties.get("key"))) {
             findings.add(Severity.INFO, where, "listener." + name + " stays closed: it has no cert and key yet");

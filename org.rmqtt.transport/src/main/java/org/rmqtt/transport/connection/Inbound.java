@@ -3,7 +3,6 @@ package org.rmqtt.transport.connection;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.MqttVersion;
@@ -139,7 +138,7 @@ final class Inbound {
             return;
         }
         isEmitting = true;
-        ConnectionHandler handler = connection.handler();
+
         try {
             while (isEager()) {
                 MqttPacket packet = decoder.next(input.buffer());
@@ -150,7 +149,7 @@ final class Inbound {
                     large.end();
                 }
                 hasGoodbye = packet instanceof Disconnect;
-                handler.onPacket(packet);
+                connection.onPacket(packet);
             }
             if (decoder.violation() != null && isEager()) {
                 isRefused = true;

@@ -45,7 +45,9 @@ public final class LingeringClose extends ChannelDuplexHandler {
     }
 
     static void prepare(Channel channel, Semaphore free) {
-        if (channel.isActive() && channel.pipeline().get(LingeringClose.class) == null) {
+        if (channel instanceof DuplexChannel
+                && channel.isActive()
+                && channel.pipeline().get(LingeringClose.class) == null) {
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.pipeline().addFirst(new LingeringClose(free));
             channel.config().setAutoRead(true);

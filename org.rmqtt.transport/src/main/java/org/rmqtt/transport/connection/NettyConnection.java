@@ -53,6 +53,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private Output output;
     private PacketWriter writer;
     private Inbound inbound;
+    /** Null if the channel is one stream. */
+    private StreamChooser streams;
+
     private ConnectionHandler handler;
 
     // the state
@@ -87,6 +90,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         channel = ctx.channel();
+        streams = channel instanceof StreamChooser.Source source ? source.streams() : null;
         output = new Output(channel, this);
         writer = new PacketWriter(channel, output);
         inbound = new Inbound(this, channel, info.policy());
@@ -126,6 +130,20 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
 
     ConnectionHandler handler() {
         return handler;
+    }
+
+    /** Hands a packet of the client to the core. */
+    void onPacket(MqttPacket packet) {
+        if (streams != null) {
+            streams.received(packet);
+        }
+        handler.onPacket(packet);
+    }
+
+    private void changeStream(ByteBuf change) {
+        if (change != null) {
+            output.append(change);
+        }
     }
 
     /** The client sends nothing more, and everything before has been handed out. */
@@ -248,7 +266,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
 
     @Override
     public void negotiated(Negotiated parameters) {
-        writer.negotiated(parameters);
+        // an alias could overtake, on another stream, the packet that sets it
+        writer.negotiated(
+                streams == null
+                        ? parameters
+                        : new Negotiated(parameters.maximumPacketSize(), 0, parameters.problemInformation()));
         onNegotiated.run();
     }
 
@@ -257,6 +279,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         MqttVersion version = inbound.version();
         if (closer != null || isClosed || version == null) {
             return;
+        }
+        if (streams != null) {
+            changeStream(streams.before(packet));
         }
         if (writer.write(packet, version)) {
             appended();
@@ -292,6 +317,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             int[] subscriptionIds) {
         if (closer != null || isClosed) {
             return true;
+        }
+        if (streams != null) {
+            changeStream(streams.before(message.topic()));
         }
         int header = PublishEncoder.header(qos, retain, dup);
         if (!writer.publish(message, shared, inbound.version(), header, packetId, subscriptionIds)) {
@@ -353,6 +381,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             return;
         }
         if (last != null && inbound.version() != null) {
+            if (streams != null) {
+                changeStream(streams.before(last));
+            }
             writer.write(last, inbound.version());
         }
         startClosing(!inbound.isOver());

@@ -34,7 +34,10 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
-        Channel channel = (Channel) message;
+        accept((Channel) message);
+    }
+
+    void accept(Channel channel) {
         Listener.Terms terms = listener.terms();
         ListenerSettings settings = terms.settings();
         Admission.Answer answer = listener.admission().ask(settings.limits());

@@ -10,6 +10,7 @@ import org.rmqtt.api.security.Network;
 import org.rmqtt.transport.connection.NettyConnection;
 import org.rmqtt.transport.proxy.ProxyHeader;
 import org.rmqtt.transport.proxy.ProxyStage;
+import org.rmqtt.transport.quic.QuicLink;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.rmqtt.transport.tls.TlsStage;
 import org.rmqtt.transport.websocket.WebSocketStage;
@@ -99,7 +100,9 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     }
 
     private void secure() {
-        if (certificates == null) {
+        if (channel instanceof QuicLink link) {
+            link.whenSecure(this::onSecure, this::onRefused);
+        } else if (certificates == null) {
             upgrade();
         } else {
             channel.pipeline()

@@ -7,12 +7,16 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.unix.UnixChannelOption;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.transport.connection.FlushQueues;
+import org.rmqtt.transport.quic.QuicServer;
 import org.rmqtt.transport.tls.CertificateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,12 +30,19 @@ final class Listener implements ListenerInfo {
     private static final long GOODBYE_MILLIS = 1000;
     private static final long FORCE_MILLIS = 500;
 
+    /** All clients of a UDP socket share its buffers; the system may give less. */
+    private static final int UDP_BUFFER_BYTES = 4 << 20;
+
     private final SessionLoops loops;
     private final ConnectionGate gate;
     private final FlushQueues flushQueues;
     private final Admission admission = new Admission();
     private final RefusalLog refusals = new RefusalLog(LOG::info);
     private final Duration certificateInterval;
+
+    /** The UDP sockets that are open: that of now, and earlier ones that still have connections. */
+    private final Map<Channel, QuicServer> quic = new ConcurrentHashMap<>();
+
     private volatile Terms terms;
     private volatile Channel server;
     private volatile String trouble = "";
@@ -90,8 +101,9 @@ final class Listener implements ListenerInfo {
      */
     void modify(ListenerSettings next) {
         Terms old = terms;
-        boolean isSameTls =
-                old.certificates() != null && old.certificates().settings().equals(next.tls());
+        boolean isSameTls = old.certificates() != null
+                && old.certificates().settings().equals(next.tls())
+                && old.settings().socket().kind() == next.socket().kind();
         Terms fresh = new Terms(next, isSameTls ? old.certificates() : next.enabled() ? certificates(next) : null);
         try {
             listen(old, fresh);
@@ -134,6 +146,9 @@ final class Listener implements ListenerInfo {
     }
 
     private CertificateStore certificates(ListenerSettings settings) {
+        if (settings.socket().kind() == ListenerKind.QUIC) {
+            return new CertificateStore(settings.name(), settings.tls(), certificateInterval, QuicServer::context);
+        }
         return settings.tls() == null
                 ? null
                 : new CertificateStore(settings.name(), settings.tls(), certificateInterval);
@@ -153,6 +168,7 @@ final class Listener implements ListenerInfo {
         awaitChildren(GOODBYE_MILLIS);
         admission.children().forEach(Child::abort);
         awaitChildren(FORCE_MILLIS);
+        closeUdp(address -> true);
         closeUnused(terms.certificates(), null);
         LOG.info("listener {} is closed", name());
     }
@@ -166,14 +182,7 @@ final class Listener implements ListenerInfo {
 
     private Channel bind(ListenerSettings wanted) {
         ListenerSettings.Socket socket = wanted.socket();
-        ServerChannel channel =
-                ServerChannels.create(loops.mechanism(), loops.all().size());
-        channel.config().setOption(ChannelOption.SO_BACKLOG, socket.backlog());
-        channel.config().setOption(ChannelOption.SO_REUSEADDR, socket.reuseAddress());
-        if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {
-            LOG.warn("listener {}: reuseport has no effect with {}", wanted.name(), loops.mechanism());
-        }
-        channel.pipeline().addLast(new Acceptor(this, loops.all()));
+        Channel channel = socket.kind() == ListenerKind.QUIC ? udp(socket) : tcp(wanted);
         SessionLoop loop = loops.all()
                 .get(Math.floorMod(wanted.name().hashCode(), loops.all().size()));
         Throwable failure = loop.unwrap(EventLoop.class)
@@ -199,8 +208,48 @@ final class Listener implements ListenerInfo {
         return channel;
     }
 
-    private static void unbind(Channel channel) {
-        if (channel != null) {
+    private Channel tcp(ListenerSettings wanted) {
+        ListenerSettings.Socket socket = wanted.socket();
+        ServerChannel channel =
+                ServerChannels.create(loops.mechanism(), loops.all().size());
+        channel.config().setOption(ChannelOption.SO_BACKLOG, socket.backlog());
+        channel.config().setOption(ChannelOption.SO_REUSEADDR, socket.reuseAddress());
+        if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {
+            LOG.warn("listener {}: reuseport has no effect with {}", wanted.name(), loops.mechanism());
+        }
+        channel.pipeline().addLast(new Acceptor(this, loops.all()));
+        return channel;
+    }
+
+    private Channel udp(ListenerSettings.Socket socket) {
+        closeUdp(address -> address.getPort() == socket.address().getPort());
+        Channel channel = ServerChannels.datagrams(loops.mechanism());
+        channel.config().setOption(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES);
+        channel.config().setOption(ChannelOption.SO_SNDBUF, UDP_BUFFER_BYTES);
+        quic.put(
+                channel,
+                new QuicServer(
+                        channel,
+                        socket.idleTimeout(),
+                        () -> terms.certificates(),
+                        new Acceptor(this, loops.all())::accept));
+        channel.closeFuture().addListener(closed -> quic.remove(channel));
+        return channel;
+    }
+
+    private void closeUdp(Predicate<InetSocketAddress> which) {
+        quic.forEach((channel, served) -> {
+            if (channel.localAddress() instanceof InetSocketAddress address && which.test(address)) {
+                served.close();
+            }
+        });
+    }
+
+    private void unbind(Channel channel) {
+        QuicServer served = channel == null ? null : quic.get(channel);
+        if (served != null) {
+            served.retire();
+        } else if (channel != null) {
             channel.close().awaitUninterruptibly();
         }
     }

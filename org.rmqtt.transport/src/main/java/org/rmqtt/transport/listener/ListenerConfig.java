@@ -13,7 +13,7 @@ import org.rmqtt.api.config.Takes;
 @ObjectClassDefinition(
         name = "RMQTT listener",
         description =
-                "A listener for MQTT over tcp, tls, ws or wss. Changes of addr, kind, enable and the options of the"
+                "A listener for MQTT over tcp, tls, ws, wss or quic. Changes of addr, kind, enable and the options of the"
                         + " socket make it listen anew; everything else is for new connections. Nothing closes a connection.")
 @interface ListenerConfig {
     /** The listener closes its socket and binds again. */
@@ -25,15 +25,16 @@ import org.rmqtt.api.config.Takes;
     /** What is spoken: tcp, tls, ws or wss. */
     @AttributeDefinition(
             name = "kind",
-            description = "What is spoken: tcp, tls, ws or wss.",
+            description = "What is spoken: tcp, tls, ws, wss or quic.",
             options = {
                 @Option(label = "tcp", value = "tcp"),
                 @Option(label = "tls", value = "tls"),
                 @Option(label = "ws", value = "ws"),
-                @Option(label = "wss", value = "wss")
+                @Option(label = "wss", value = "wss"),
+                @Option(label = "quic", value = "quic")
             })
     @Takes(
-            words = {"tcp", "tls", "ws", "wss"},
+            words = {"tcp", "tls", "ws", "wss", "quic"},
             change = ANEW)
     String kind() default "tcp";
 
@@ -338,4 +339,12 @@ import org.rmqtt.api.config.Takes;
             required = false)
     @Takes(change = NEW)
     String ws__path() default "";
+
+    /** When a silent QUIC connection ends. */
+    @AttributeDefinition(
+            name = "idle_timeout",
+            description =
+                    "A quic connection on which nothing comes for so long ends. A change ends those that there are.")
+    @Takes(value = Takes.Form.DURATION, from = "1s", to = "1d", change = ANEW)
+    String idle__timeout() default "90s";
 }

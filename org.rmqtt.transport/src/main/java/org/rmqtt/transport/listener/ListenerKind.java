@@ -2,7 +2,7 @@ package org.rmqtt.transport.listener;
 
 import java.util.Locale;
 
-/** What carries MQTT on a listener; RMQTT's {@code tcp}, {@code tls}, {@code ws} and {@code wss}. */
+/** What carries MQTT on a listener; RMQTT's {@code tcp}, {@code tls}, {@code ws}, {@code wss} and {@code quic}. */
 enum ListenerKind {
     /** Plain TCP. */
     TCP(false, false),
@@ -11,7 +11,9 @@ enum ListenerKind {
     /** WebSocket. */
     WS(false, true),
     /** WebSocket on TLS. */
-    WSS(true, true);
+    WSS(true, true),
+    /** QUIC. */
+    QUIC(true, false);
 
     private final boolean isSecure;
     private final boolean isWebSocket;

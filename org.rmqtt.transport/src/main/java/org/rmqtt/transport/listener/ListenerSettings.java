@@ -37,6 +37,7 @@ record ListenerSettings(
      * @param keepAlive SO_KEEPALIVE of its connections
      * @param reuseAddress SO_REUSEADDR
      * @param reusePort SO_REUSEPORT
+     * @param idleTimeout after which a silent QUIC connection ends; null for other kinds
      */
     record Socket(
             ListenerKind kind,
@@ -45,7 +46,8 @@ record ListenerSettings(
             boolean nodelay,
             boolean keepAlive,
             boolean reuseAddress,
-            boolean reusePort) {}
+            boolean reusePort,
+            Duration idleTimeout) {}
 
     /**
      * The limits of the accept loop.

@@ -56,13 +56,20 @@ final class ListenerSettingsParser {
                         parseDuration(config.handshake__timeout()),
                         config.workers(),
                         config.max__connections__per__address()),
-                config.proxy__protocol() ? parseDuration(config.proxy__protocol__timeout()) : null,
+                config.proxy__protocol() && kind != ListenerKind.QUIC
+                        ? parseDuration(config.proxy__protocol__timeout())
+                        : null,
                 kind.isSecure() ? tls() : null,
                 webSocketPath(),
                 new ConnectionPolicy(access(), keepAlive(), delivery(), sessionLimits(), expiry()));
     }
 
     private ListenerSettings.Socket socket(ListenerKind kind) {
+        if (kind == ListenerKind.QUIC) {
+            // the options of TCP mean nothing, and a shared port would split the packets of a client that moves
+            return new ListenerSettings.Socket(
+                    kind, address(), 1, false, false, false, false, parseDuration(config.idle__timeout()));
+        }
         return new ListenerSettings.Socket(
                 kind,
                 address(),
@@ -70,7 +77,8 @@ final class ListenerSettingsParser {
                 config.nodelay(),
                 config.tcp__keepalive(),
                 config.reuseaddr(),
-                config.reuseport());
+                config.reuseport(),
+                null);
     }
 
     private InetSocketAddress address() {
@@ -107,7 +115,7 @@ final class ListenerSettingsParser {
             throw settings.bad(
                     key,
                     file,
-                    "it must be the path of a PEM or PKCS#12 file, because the listener is of kind tls or wss");
+                    "it must be the path of a PEM or PKCS#12 file, because the listener is of kind tls, wss or quic");
         }
         return Path.of(file);
     }

@@ -1,8 +1,12 @@
 package org.rmqtt.transport.listener;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.channel.uring.IoUringDatagramChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
 
 /** The server channel that fits the mechanism of the loops. The classes of a mechanism are loaded only if it is used. */
@@ -29,13 +33,30 @@ final class ServerChannels {
         };
     }
 
+    /** The same for UDP. */
+    static Channel datagrams(String mechanism) {
+        return switch (mechanism) {
+            case "epoll" -> Epoll.datagrams();
+            case "io_uring" -> IoUring.datagrams();
+            default -> new NioDatagramChannel();
+        };
+    }
+
     private static final class Epoll {
+        static Channel datagrams() {
+            return new EpollDatagramChannel();
+        }
+
         static ServerChannel create() {
             return new EpollServerSocketChannel();
         }
     }
 
     private static final class IoUring {
+        static Channel datagrams() {
+            return new IoUringDatagramChannel();
+        }
+
         static ServerChannel create() {
             return new IoUringServerSocketChannel();
         }

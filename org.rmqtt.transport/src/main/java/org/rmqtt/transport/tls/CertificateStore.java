@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,6 +26,7 @@ public final class CertificateStore implements AutoCloseable {
 
     private final String listener;
     private final TlsSettings settings;
+    private final BiFunction<KeyMaterial, TlsSettings, SslContext> builder;
     private final ScheduledExecutorService watcher;
     private volatile SslContext context;
     private List<String> seen;
@@ -37,6 +39,16 @@ public final class CertificateStore implements AutoCloseable {
      * @throws IllegalStateException if a file cannot be used; the message names it
      */
     public CertificateStore(String listener, TlsSettings settings, Duration interval) {
+        this(listener, settings, interval, TlsContexts::build);
+    }
+
+    /** The same with contexts of another kind, whose builder throws an {@link IllegalArgumentException} that names the file. */
+    public CertificateStore(
+            String listener,
+            TlsSettings settings,
+            Duration interval,
+            BiFunction<KeyMaterial, TlsSettings, SslContext> builder) {
+        this.builder = builder;
         this.listener = listener;
         this.settings = settings;
         this.seen = fingerprint();
@@ -55,14 +67,14 @@ public final class CertificateStore implements AutoCloseable {
     }
 
     /** The context for new connections. */
-    SslContext context() {
+    public SslContext context() {
         return context;
     }
 
     private SslContext read() {
         try {
             KeyMaterial own = KeyMaterial.read(settings.certificate(), settings.key(), settings.keyPassword());
-            SslContext fresh = TlsContexts.build(own, settings);
+            SslContext fresh = builder.apply(own, settings);
             own.warnings(Instant.now())
                     .forEach(warning -> LOG.warn("listener {}: {}: {}", listener, settings.certificate(), warning));
             return fresh;

@@ -13,11 +13,11 @@ import javax.security.auth.x500.X500Principal;
 import org.rmqtt.api.connection.ClientCertificate;
 
 /** Reads the identity of a client from its TLS session. Stateless. */
-final class ClientCertificates {
+public final class ClientCertificates {
     private ClientCertificates() {}
 
     /** The certificate that the client showed, or null. */
-    static ClientCertificate of(SSLSession session, boolean withDetails) {
+    public static ClientCertificate of(SSLSession session, boolean withDetails) {
         try {
             Certificate[] chain = session.getPeerCertificates();
             return chain.length > 0 && chain[0] instanceof X509Certificate certificate

@@ -32,12 +32,7 @@ final class TlsContexts {
             throw new IllegalArgumentException(
                     settings.key() + " is a DSA key, which no client takes any more; RSA, EC and Ed25519 can be used");
         }
-        List<X509Certificate> trusted = List.of();
-        if (settings.requireClient()) {
-            trusted = settings.clientAuthorities() == null
-                    ? own.chain()
-                    : KeyMaterial.authorities(settings.clientAuthorities());
-        }
+        List<X509Certificate> trusted = settings.trusted(own);
         boolean boring = OpenSsl.isAvailable()
                 && OF_BORINGSSL.contains(algorithm)
                 && trusted.stream()

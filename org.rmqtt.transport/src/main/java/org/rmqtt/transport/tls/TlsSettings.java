@@ -1,6 +1,9 @@
 package org.rmqtt.transport.tls;
 
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import org.rmqtt.api.tls.KeyMaterial;
 
 /**
  * The files of a TLS listener; see {@link org.rmqtt.api.tls.KeyMaterial} for what they may be.
@@ -19,6 +22,14 @@ public record TlsSettings(
         Path clientAuthorities,
         boolean requireClient,
         boolean collectDetails) {
+    /** Reads who may issue the certificates of clients; nobody if they need none. */
+    public List<X509Certificate> trusted(KeyMaterial own) {
+        if (!requireClient) {
+            return List.of();
+        }
+        return clientAuthorities == null ? own.chain() : KeyMaterial.authorities(clientAuthorities);
+    }
+
     /** Without the password. */
     @Override
     public String toString() {
