@@ -33,6 +33,7 @@
     <module>org.rmqtt.auth.http</module>
     <module>org.rmqtt.auth.jwt</module>
     <module>org.rmqtt.ban</module>
+    <module>org.rmqtt.cluster.broadcast</module>
     <module>org.rmqtt.topic</module>
     <module>org.rmqtt.bridge</module>
     <module>org.rmqtt.bridge.mqtt</module>

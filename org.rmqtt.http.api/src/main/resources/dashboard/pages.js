@@ -229,7 +229,7 @@ async function cluster(again) {
       rows.map((row) =>
         row.error
           ? [row.node_id, state(false, row.error), "", "", "", "", "", actions(row)]
-          : [row.node_id, row.member ? t("member") : t("alone"), row.log_state + " " + row.log_reason, row.leader_id, row.applied, row.member ? first - row.applied : "", row.digest, actions(row)],
+          : [row.node_id, row.member || row.log_state === "broadcast" ? t("member") : t("alone"), row.log_state + " " + row.log_reason, row.leader_id, row.applied, row.member ? first - row.applied : "", row.digest, actions(row)],
       ),
     ),
     clustered ? el("p", {}, button("add a node", add)) : null,

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.zip.CRC32C;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.UserProperty;
@@ -38,7 +39,7 @@ public final class Trail {
 
     /** All nodes of a cluster are one broker. */
     static void setCluster(ClusterView cluster) {
-        String id = cluster.member() ? cluster.clusterId() : "";
+        String id = cluster.member() || cluster.logState().equals(Broadcast.STATE) ? cluster.clusterId() : "";
         broker = id.isEmpty()
                 ? PROCESS
                 : UUID.nameUUIDFromBytes(id.getBytes(UTF_8)).toString().substring(24);

@@ -1,6 +1,7 @@
 package org.rmqtt.api.cluster;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -65,5 +66,36 @@ public interface PeerNetworkFactory {
     record Security(Path certificate, Path key, Path trusted, String secret, boolean insecure) {
         /** No protection; loopback only. */
         public static final Security NONE = new Security(null, null, null, null, false);
+
+        /**
+         * Reads the keys {@code tls.certificate}, {@code tls.key}, {@code tls.trusted} and {@code secret}, of which any may be empty.
+         *
+         * @throws IllegalArgumentException if a file cannot be read, or is missing beside the others
+         */
+        public static Security read(
+                org.rmqtt.api.config.Settings check,
+                String certificate,
+                String key,
+                String trusted,
+                String secret,
+                boolean insecure) {
+            Security read = new Security(
+                    file(check, "tls.certificate", certificate),
+                    file(check, "tls.key", key),
+                    file(check, "tls.trusted", trusted),
+                    secret.isEmpty() ? null : secret,
+                    insecure);
+            if (certificate.isEmpty() != key.isEmpty() || certificate.isEmpty() != trusted.isEmpty()) {
+                throw check.bad("tls", "incomplete", "tls.certificate, tls.key and tls.trusted go together");
+            }
+            return read;
+        }
+
+        private static Path file(org.rmqtt.api.config.Settings check, String key, String value) {
+            if (!value.isEmpty() && !Files.isReadable(Path.of(value))) {
+                throw check.bad(key, value, "there is no such file, or it cannot be read");
+            }
+            return value.isEmpty() ? null : Path.of(value);
+        }
     }
 }

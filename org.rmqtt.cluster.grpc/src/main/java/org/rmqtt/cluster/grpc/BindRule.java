@@ -22,7 +22,7 @@ final class BindRule {
         boolean protectedPort = security.certificate() != null || security.secret() != null || security.insecure();
         if (!protectedPort && !bind.getAddress().isLoopbackAddress()) {
             throw new IOException("the port for other nodes, " + settings.bind()
-                    + ", would be open to everybody. Add to rmqtt-cluster-raft.toml either tls.certificate, tls.key and"
+                    + ", would be open to everybody. Add to the file of the cluster plug-in either tls.certificate, tls.key and"
                     + " tls.trusted = \"….pem\", or secret = \"…\" (the same on all nodes), or insecure = true");
         }
         return bind;

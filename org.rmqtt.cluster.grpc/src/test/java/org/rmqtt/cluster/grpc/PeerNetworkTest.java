@@ -178,7 +178,7 @@ class PeerNetworkTest {
         Settings settings = settings(1, Map.of(1L, "0.0.0.0:" + Ports.free()));
         assertThatThrownBy(() -> new Node(settings))
                 .isInstanceOf(IOException.class)
-                .hasMessageContaining("rmqtt-cluster-raft.toml")
+                .hasMessageContaining("the file of the cluster plug-in")
                 .hasMessageContaining("secret")
                 .hasMessageContaining("insecure = true");
     }

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.cluster.raft.formation.Formation;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
-import org.rmqtt.cluster.raft.settings.Peers;
 
 class FormationTest {
     private static final Peers THREE = Peers.parse(new String[] {"1@a:1 2@b:1", "3@c:1"});

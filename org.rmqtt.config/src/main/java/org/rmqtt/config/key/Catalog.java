@@ -2,6 +2,7 @@ package org.rmqtt.config.key;
 
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.config.ValueType;
 
 /** All keys of {@code rmqtt.toml} and of the files of built-in plug-ins: RMQTT's names, and a few of our own. */
@@ -153,6 +154,8 @@ public final class Catalog {
     private static final Map<String, Section> PLUGINS = Map.of(
             "rmqtt-cluster-raft",
             ClusterKeys.SECTION,
+            Broadcast.PLUGIN,
+            ClusterKeys.BROADCAST,
             "rmqtt-retainer",
             new Section(
                             "org.rmqtt.retainer",

@@ -2,7 +2,7 @@ package org.rmqtt.config.key;
 
 import org.rmqtt.api.config.ValueType;
 
-/** The keys of {@code rmqtt-cluster-raft.toml}; their ranges are those of the plug-in. */
+/** The keys of the two cluster plug-ins, with their ranges. */
 final class ClusterKeys {
     private static final ValueType TEXT = new ValueType.Text();
     private static final ValueType BOOL = new ValueType.Flag();
@@ -61,6 +61,26 @@ final class ClusterKeys {
             Key.of("raft.skip_bcast_commit", BOOL),
             Key.of("raft.batch_append", BOOL),
             Key.of("raft.priority", new ValueType.Whole(0, 9_999)));
+
+    static final Section BROADCAST = new Section(
+            "org.rmqtt.cluster.broadcast",
+            SECTION.key("node_grpc_addrs"),
+            SECTION.key("message_type"),
+            SECTION.key("node_grpc_batch_size"),
+            SECTION.key("node_grpc_client_concurrency_limit"),
+            SECTION.key("node_grpc_client_timeout"),
+            SECTION.key("tls.certificate"),
+            SECTION.key("tls.key"),
+            SECTION.key("tls.trusted"),
+            SECTION.key("secret"),
+            SECTION.key("insecure"),
+            Key.of("node_down_timeout", new ValueType.Duration("2s", "1h")),
+            Key.of("on_absent_session", new ValueType.OneOf("begin", "refuse")),
+            Key.of("queue.max_messages", new ValueType.Limit(1)),
+            Key.of("queue.max_size", new ValueType.Size("1MB", "1000GB", false)),
+            Key.of("queue.max_age", new ValueType.Duration("1m", "365d")),
+            Key.without("task_exec_queue_workers", "the session loops do the work"),
+            Key.without("task_exec_queue_max", "queue.max_messages bounds what waits for a node"));
 
     private ClusterKeys() {}
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.bridge.settings.Schema;
 import org.rmqtt.config.key.AclRules;
@@ -73,7 +74,8 @@ public final class Loader {
         put(KeyCatalog.pid("rmqtt-session-storage"), "storage.type", "disk", Source.DEFAULT);
         // nor one of these, with a door open
         put(KeyCatalog.pid(ACL), AclRules.KEY.name(), AclRules.defaults(), Source.DEFAULT);
-        for (String plugin : List.of("rmqtt-auth-file", "rmqtt-auth-http", "rmqtt-auth-jwt", "rmqtt-ban")) {
+        for (String plugin :
+                List.of("rmqtt-auth-file", "rmqtt-auth-http", "rmqtt-auth-jwt", "rmqtt-ban", Broadcast.PLUGIN)) {
             values.put(KeyCatalog.pid(plugin), new LinkedHashMap<>());
         }
         TopicKeys.SECTIONS.values().forEach(section -> values.put(section.pid(), new LinkedHashMap<>()));
@@ -309,6 +311,9 @@ public final class Loader {
                             default -> value.split(" ");
                         };
                 put(KeyCatalog.pid(RAFT_PLUGIN), path, typed, Source.COMMAND_LINE);
+                if (path.equals("node_grpc_addrs")) {
+                    put(KeyCatalog.pid(Broadcast.PLUGIN), path, typed, Source.COMMAND_LINE);
+                }
             } else {
                 main(path, value, Source.COMMAND_LINE, findings.at("command line"));
             }

@@ -11,6 +11,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.ConnectLimits;
 import org.rmqtt.core.client.ConnectionCloser;
 import org.rmqtt.core.client.LoopConnections;
@@ -85,6 +86,7 @@ final class Broker implements AutoCloseable {
     private final KeptRetained keptRetained;
     private final Keeper keeper;
     private final Feeds feeds;
+    private final BroadcastNode broadcast;
     private volatile boolean closed;
 
     Broker(long nodeId, SessionLoops sessionLoops) {
@@ -111,7 +113,7 @@ final class Broker implements AutoCloseable {
             contexts.add(context);
             connections.add(new LoopConnections(context));
         }
-        cluster = new Cluster(new ClusterParts(
+        ClusterParts parts = new ClusterParts(
                 nodeId,
                 loops,
                 log,
@@ -125,7 +127,9 @@ final class Broker implements AutoCloseable {
                 counters,
                 this::finishClients,
                 this::closeClients,
-                new PublisherHold(this::holdClients)));
+                new PublisherHold(this::holdClients));
+        cluster = new Cluster(parts);
+        broadcast = new BroadcastNode(parts, services, cluster, this::gate);
         keptClients = new KeptClients(cluster);
         cluster.keptBy(keptClients);
         cluster.startAlone();
@@ -137,6 +141,7 @@ final class Broker implements AutoCloseable {
         keptClients.whenMoved(() -> {
             inboxes.moved();
             feeds.poke();
+            broadcast.moved();
         });
         keeper = new Keeper(List.of(
                 keptClients,
@@ -265,6 +270,10 @@ final class Broker implements AutoCloseable {
         return keeper;
     }
 
+    BroadcastNode broadcast() {
+        return broadcast;
+    }
+
     Feeds feeds() {
         return feeds;
     }
@@ -296,6 +305,7 @@ final class Broker implements AutoCloseable {
         hooks.whenAccessChanges(() -> {});
         closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
         connections.forEach(LoopConnections::stop);
+        broadcast.close();
         cluster.close();
         events.close();
     }

@@ -17,6 +17,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
@@ -89,6 +90,7 @@ public final class BrokerComponent {
         });
         NodeRuntime runtime = new NodeRuntime(broker);
         offer(context, StateMachine.class, broker.cluster().stateMachine());
+        offer(context, Broadcast.class, broker.broadcast());
         offer(context, SessionLoops.class, loops);
         offer(context, ConnectionGate.class, broker.gate());
         offer(context, AccessControl.class, broker.gate().access());

@@ -25,6 +25,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.Subscribing;
 import org.rmqtt.core.cluster.GivingUp;
 import org.rmqtt.core.cluster.RouteScan;
@@ -98,14 +99,19 @@ final class NodeRuntime implements BrokerRuntime {
                         broker.cluster(),
                         broker.services().registry(),
                         broker.services().log())
-                .of(clientId);
+                .of(clientId)
+                .thenCompose(existed -> existed
+                        ? CompletableFuture.completedFuture(true)
+                        : broker.broadcast().kick(clientId));
     }
 
     @Override
     public CompletionStage<Long> owner(String clientId) {
         return broker.cluster().read(state -> {
             ClientRecord client = state.client(clientId);
-            return client == null ? 0L : client.owner().id();
+            return client == null
+                    ? broker.broadcast().owner(clientId)
+                    : client.owner().id();
         });
     }
 
@@ -161,12 +167,18 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<List<RouteView>> routes(Predicate<RouteView> wanted, int limit) {
-        return new RouteScan(broker.cluster(), wanted.and(NodeRuntime::isShown), limit).start();
+        return new RouteScan(
+                        broker.cluster(), route -> isShown(route) && wanted.test(BroadcastNode.shown(route)), limit)
+                .start()
+                .thenApply(routes -> routes.stream().map(BroadcastNode::shown).toList());
     }
 
     @Override
     public CompletionStage<List<RouteView>> subscriptions(String clientId) {
         return broker.subscriptionsOf(clientId)
+                .thenCompose(here -> here.isEmpty()
+                        ? broker.broadcast().subscriptions(clientId)
+                        : CompletableFuture.completedFuture(here))
                 .thenApply(all -> all.stream().filter(NodeRuntime::isShown).toList());
     }
 
@@ -181,7 +193,7 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<ClusterView> cluster() {
-        return broker.cluster().view();
+        return broker.cluster().view().thenApply(broker.broadcast()::view);
     }
 
     @Override

@@ -71,6 +71,7 @@ final class Stats {
             }
         }
         stats.putAll(broker.cluster().gauges());
+        stats.putAll(broker.broadcast().gauges());
         stats.put("loops.tasks.waiting", broker.waitingTasks());
         stats.put("memory.messages.max", broker.memory().limit());
         stats.put("memory.messages.used", broker.memory().used());

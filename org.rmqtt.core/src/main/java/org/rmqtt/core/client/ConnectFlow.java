@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.Connection;
@@ -25,6 +26,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.InnerIds;
 import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Reply;
@@ -64,6 +66,9 @@ final class ConnectFlow {
     private boolean claimedAgain;
     private boolean settled;
     private int willBytes;
+
+    /** Null unless other nodes wait with the session until this CONNECT is answered. */
+    private Runnable fetched;
 
     ConnectFlow(ClientConnection client, LoopContexts contexts) {
         this.client = client;
@@ -191,11 +196,34 @@ final class ConnectFlow {
         if (closed) {
             return;
         }
+        SessionFetcher fetcher = services().cluster().fetcher();
         if (!permission.allowed()) {
             refuse(new Refusal(
                     permission.isCertain() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SERVER_UNAVAILABLE,
                     permission.explained("not authorised to publish the will to its topic")));
-        } else if (connect.cleanStart()
+        } else if (fetcher == null || connection.info().isInner()) {
+            checkSession();
+        } else {
+            Later.on(
+                    connection.loop(),
+                    fetcher.fetch(info.clientId(), connect.cleanStart()),
+                    done -> {
+                        fetched = done;
+                        if (closed) {
+                            done.run();
+                        } else {
+                            checkSession();
+                        }
+                    },
+                    failure -> refuse(new Refusal(
+                            ReasonCode.SERVER_UNAVAILABLE,
+                            Objects.requireNonNullElse(failure.getCause(), failure)
+                                    .getMessage())));
+        }
+    }
+
+    private void checkSession() {
+        if (connect.cleanStart()
                 || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
                         && services().hooks().filterInterceptors().isEmpty()) {
             admit();
@@ -511,6 +539,9 @@ final class ConnectFlow {
         if (!settled) {
             settled = true;
             client.context().counters().add(end);
+            if (fetched != null) {
+                fetched.run();
+            }
         }
     }
 

@@ -14,6 +14,8 @@ import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.Property;
+import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.core.session.Session;
 
 /**
@@ -77,6 +79,13 @@ public abstract class InnerConnection implements Connection {
                 onLoop(task);
             }
         });
+    }
+
+    /** The properties that say how long the session is to outlive the connection. */
+    protected static PropertySet expiry(long seconds) {
+        return PropertySet.builder()
+                .set(Property.SESSION_EXPIRY_INTERVAL, seconds)
+                .build();
     }
 
     /** Says something to the broker, if it listens. */

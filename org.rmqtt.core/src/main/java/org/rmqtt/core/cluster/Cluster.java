@@ -27,6 +27,7 @@ import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.SessionReaper;
@@ -98,6 +99,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
 
     private boolean waitsForCluster;
     private volatile KeptClients kept;
+    private volatile Function<BrokerState, StateObserver> loneObserver = state -> new StateObserver() {};
 
     /** A node that is alone and has no log yet: {@link #startAlone} gives it one. */
     public Cluster(ClusterParts parts) {
@@ -113,7 +115,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 parts.nodeId(), hub, parts.registry(), parts.routing().departures(), parts.counters(), replica::client);
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =
-                new RetainedSync(parts.retained(), hub, parts.loops().get(0), parts.counters(), System::nanoTime);
+                new RetainedSync(parts.retained(), hub, parts.loops().get(0), System::nanoTime);
         this.reaper = new SessionReaper(parts.registry());
         this.mover = new SessionMover(
                 parts.nodeId(),
@@ -146,9 +148,10 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 mover,
                 inboxes);
         this.beat = new Beat(this, new Reconciler(parts.registry(), parts.log()));
+        RetainedCopies copies = new RetainedCopies(parts.retained(), parts.counters());
         hub.start(
-                new PeerNews(handovers, inboxes, retainedSync, liveness, replica, parts.counters()),
-                retainedSync::current);
+                new PeerNews(handovers, inboxes, retainedSync, copies, liveness, replica, parts.counters()),
+                message -> copies.current(message.topic()));
     }
 
     /** The state machine for the log. */
@@ -159,6 +162,16 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
     /** Who keeps the state while this node is alone; before {@link #startAlone}. */
     public void keptBy(KeptClients newKept) {
         kept = newKept;
+    }
+
+    /** Who else follows each state that this node has alone; before {@link #startAlone}. */
+    public void observedAloneBy(Function<BrokerState, StateObserver> observer) {
+        loneObserver = observer;
+    }
+
+    /** Whether another node is a member that has brought its sessions; any thread. */
+    public boolean hasJoined(long node) {
+        return hub.peer(node) != null && liveness.hasSpoken(node);
     }
 
     /** Begins with a log of this node only. */
@@ -192,7 +205,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
 
     void installAlone(BrokerState state, List<Obligation> leftBehind) {
         exchange.local = state;
-        List<StateObserver> after = new ArrayList<>(List.of(reaper));
+        List<StateObserver> after = new ArrayList<>(List.of(reaper, loneObserver.apply(state)));
         if (kept != null) {
             kept.follow(state);
             after.add(kept);

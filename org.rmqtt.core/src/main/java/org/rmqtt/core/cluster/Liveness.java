@@ -64,6 +64,12 @@ final class Liveness implements StateObserver {
         hub.peers().forEach(peer -> hub.heartbeat(peer, said));
     }
 
+    /** Whether a node has said that it is alive since it came up. */
+    boolean hasSpoken(long node) {
+        Heard last = heard.get(node);
+        return last != null && last.reachable() != null;
+    }
+
     private boolean hears(long node, long timeoutNanos) {
         Heard last = heard.get(node);
         return System.nanoTime() - (last == null ? joinedNanos : last.nanos()) < timeoutNanos;

@@ -6,6 +6,7 @@ import org.rmqtt.core.log.Replica;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.PeerItems;
+import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
@@ -21,6 +22,7 @@ record PeerNews(
         Handovers handovers,
         InboxMover inboxes,
         RetainedSync retained,
+        RetainedCopies retainedCopies,
         Liveness liveness,
         Replica replica,
         Counters counters)
@@ -44,7 +46,11 @@ record PeerNews(
 
     @Override
     public void onRetained(RetainedProto change, long index, LoopDelivery delivery) {
-        retained.onRetained(change, index, delivery);
+        retainedCopies.merge(change, message -> {
+            if (index > 0) {
+                delivery.deliverRetained(message, index);
+            }
+        });
     }
 
     @Override

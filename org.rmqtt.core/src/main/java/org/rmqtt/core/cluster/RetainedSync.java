@@ -1,6 +1,5 @@
 package org.rmqtt.core.cluster;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -8,14 +7,10 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.delivery.LoopDelivery;
-import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
 import org.slf4j.Logger;
@@ -28,8 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class RetainedSync {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedSync.class);
-    private static final long MAX_AHEAD_MILLIS = 60_000;
-    private static final int COUNTER_BITS = 16;
+
     private static final int BATCH = 500;
     private static final long PAUSE_MILLIS = 5;
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -44,7 +38,7 @@ final class RetainedSync {
     private final RetainedMessages retained;
     private final PeerHub hub;
     private final SessionLoop loop;
-    private final Counters counters;
+
     private final LongSupplier nanos;
     private final Absence absence = new Absence(RetainedMessages.REMEMBERED_MILLIS);
     private final Map<Long, Comparison> comparisons = new HashMap<>();
@@ -68,58 +62,12 @@ final class RetainedSync {
         }
     }
 
-    RetainedSync(RetainedMessages retained, PeerHub hub, SessionLoop loop, Counters counters, LongSupplier nanos) {
+    RetainedSync(RetainedMessages retained, PeerHub hub, SessionLoop loop, LongSupplier nanos) {
         this.retained = retained;
         this.hub = hub;
         this.loop = loop;
-        this.counters = counters;
+
         this.nanos = nanos;
-    }
-
-    /** A topic as it is now, for other nodes; null if nothing is known of it. */
-    RetainedProto current(Message message) {
-        Copy copy = retained.copy(message.topic());
-        return copy == null ? null : encode(copy);
-    }
-
-    private static RetainedProto encode(Copy copy) {
-        RetainedProto.Builder proto = RetainedProto.newBuilder()
-                .setTopic(copy.topic())
-                .setVersionTime(copy.versionTime())
-                .setVersionNode(copy.versionNode());
-        if (copy.message() != null) {
-            proto.setMessage(WireMessages.encode(copy.message()));
-        }
-        return proto.build();
-    }
-
-    void onRetained(RetainedProto proto, long index, LoopDelivery delivery) {
-        if ((proto.getVersionTime() >>> COUNTER_BITS) > System.currentTimeMillis() + MAX_AHEAD_MILLIS) {
-            counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
-            LOG.warn(
-                    "the retained message of {} from node {} is refused: its clock is more than a minute ahead",
-                    proto.getTopic(),
-                    proto.getVersionNode());
-            return;
-        }
-        try {
-            Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
-            switch (retained.merge(
-                    new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode()))) {
-                case TAKEN -> {
-                    counters.add(Counter.RETAINED_REPLICATED);
-                    if (message != null && index > 0) {
-                        delivery.deliverRetained(message, index);
-                    }
-                }
-                case REFUSED -> counters.add(Counter.RETAINED_REFUSED);
-                case KNOWN -> {
-                    // the same change has come on another way
-                }
-            }
-        } catch (InvalidProtocolBufferException e) {
-            LOG.error("the retained message of {} cannot be read: {}", proto.getTopic(), e.getMessage());
-        }
     }
 
     /** This node has a place in the cluster. What others may have removed so long ago that nobody knows is discarded. */
@@ -188,7 +136,7 @@ final class RetainedSync {
 
     private void send(long node, Comparison comparison, Iterator<Copy> copies) {
         for (int i = 0; i < BATCH && copies.hasNext() && !hub.lanes(loop).isCongested(); i++) {
-            RetainedProto proto = encode(copies.next());
+            RetainedProto proto = RetainedCopies.encode(copies.next());
             hub.lanes(loop).send(node, ItemProto.newBuilder().setRetained(proto).build(), null, null);
         }
         if (copies.hasNext() && hub.peer(node) != null) {

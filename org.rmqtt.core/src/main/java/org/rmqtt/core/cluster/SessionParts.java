@@ -14,13 +14,13 @@ import org.rmqtt.wire.QueuedProto;
 import org.rmqtt.wire.SessionPartProto;
 
 /** The content of a session in parts that fit into frames, and back. */
-final class SessionParts {
+public final class SessionParts {
     private static final int MAX_PART_BYTES = 512 * 1024;
 
     private SessionParts() {}
 
     /** The parts of a content; at least one. */
-    static List<SessionPartProto> of(String clientId, long epoch, SessionContent content, boolean last) {
+    public static List<SessionPartProto> of(String clientId, long epoch, SessionContent content, boolean last) {
         List<SessionPartProto> parts = new ArrayList<>();
         SessionPartProto.Builder part = part(clientId, epoch, content).addAllUnreleased(content.unreleased());
         int size = 0;
@@ -80,7 +80,7 @@ final class SessionParts {
     }
 
     /** The content of a part. */
-    static SessionContent content(SessionPartProto part) throws InvalidProtocolBufferException {
+    public static SessionContent content(SessionPartProto part) throws InvalidProtocolBufferException {
         List<SessionContent.Entry> entries = new ArrayList<>(part.getEntriesCount());
         for (QueuedProto proto : part.getEntriesList()) {
             Message message = proto.getReleased() ? null : WireMessages.decode(proto.getMessage());

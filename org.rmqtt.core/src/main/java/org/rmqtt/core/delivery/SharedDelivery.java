@@ -3,6 +3,7 @@ package org.rmqtt.core.delivery;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
@@ -150,6 +151,26 @@ public final class SharedDelivery {
         } else {
             delivery.deliver(message, member.local());
         }
+    }
+
+    /**
+     * Gives a message to a member of one group, which another node has left the choice of to this one.
+     *
+     * @param which finds the group by its filter
+     * @param preferred see {@link SharedGroup#preferring}
+     * @return false if there is no such group
+     */
+    public boolean take(
+            Message message, Predicate<TopicFilter> which, Predicate<SharedGroup.Member> preferred, Ticket waiting) {
+        for (FilterRoutes routes : delivery.find(message.topic()).routes) {
+            for (SharedGroup group : routes.groups()) {
+                SharedGroup.Member[] members = group.members();
+                if (members.length > 0 && which.test(members[0].filter())) {
+                    return pickAgain(message, group.preferring(preferred), waiting, 0);
+                }
+            }
+        }
+        return false;
     }
 
     /** A session of this loop is done with a message that came by a shared subscription. */

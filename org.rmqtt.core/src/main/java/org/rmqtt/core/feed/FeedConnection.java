@@ -23,7 +23,6 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
-import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.SubAck;
@@ -115,12 +114,6 @@ final class FeedConnection extends InnerConnection {
                 BrokerState.NEVER_EXPIRES,
                 Math.max(LEAST_EXPIRY.toSeconds(), settings.maxAge().toSeconds()));
         connect(gate, new Connect(MqttVersion.V5, clientId, false, 0, null, null, null, expiry(seconds)));
-    }
-
-    private static PropertySet expiry(long seconds) {
-        return PropertySet.builder()
-                .set(Property.SESSION_EXPIRY_INTERVAL, seconds)
-                .build();
     }
 
     /** Subscribes, unless that is done or under way. */

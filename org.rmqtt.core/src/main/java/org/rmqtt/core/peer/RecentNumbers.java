@@ -11,13 +11,13 @@ import java.util.stream.LongStream;
  * The numbers of the messages that a lane has brought last, more than its sender holds without an acknowledgement. One
  * thread writes; any thread reads.
  */
-final class RecentNumbers {
-    private static final int SIZE = 2 * OutLane.MAX_ITEMS;
+public final class RecentNumbers {
+    public static final int SIZE = 2 * OutLane.MAX_ITEMS;
 
     private volatile AtomicLongArray ring;
     private int next;
 
-    void add(long number) {
+    public void add(long number) {
         AtomicLongArray numbers = ring;
         if (numbers == null) {
             numbers = new AtomicLongArray(SIZE);
@@ -40,7 +40,7 @@ final class RecentNumbers {
     }
 
     /** Whether a number is among those of some lanes as they are now. */
-    static LongPredicate among(Collection<RecentNumbers> lanes) {
+    public static LongPredicate among(Collection<RecentNumbers> lanes) {
         long[] all =
                 lanes.stream().flatMapToLong(RecentNumbers::stream).sorted().toArray();
         return number -> Arrays.binarySearch(all, number) >= 0;

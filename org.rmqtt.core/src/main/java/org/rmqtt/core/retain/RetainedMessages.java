@@ -33,6 +33,7 @@ public final class RetainedMessages {
 
     private RetainedVersions versions;
     private long ownNode;
+    private volatile Consumer<String> onChange = topic -> {};
     private volatile RetainSettings settings = RetainSettings.DEFAULT;
     private volatile boolean available = true;
     private volatile RetainStore store;
@@ -243,6 +244,11 @@ public final class RetainedMessages {
         }
     }
 
+    /** Sets who gets the topic of each change that this node makes; under the lock of this. */
+    public void whenChanged(Consumer<String> listener) {
+        onChange = listener;
+    }
+
     /** Nobody knows better: what a store brought counts like everything else, and other nodes are told of it. */
     public synchronized void trustStore() {
         if (versions != null) {
@@ -374,6 +380,7 @@ public final class RetainedMessages {
         doubtful.remove(topic);
         if (versions != null) {
             know(topic, versions.next(ownNode, removed, System.currentTimeMillis()));
+            onChange.accept(topic);
         }
     }
 

@@ -1,8 +1,11 @@
 package org.rmqtt.core.routing;
 
+import java.util.function.Function;
+
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */
 public final class Routing {
     private volatile RoutingTable current;
+    private volatile Function<String, LocalClient> relays = clientId -> null;
     private final Departures departures = new Departures();
 
     /** Begins with a table. */
@@ -17,11 +20,18 @@ public final class Routing {
 
     /** Puts another table in its place. */
     public void replace(RoutingTable next) {
+        next.relayBy(relays);
         current = next;
     }
 
     /** The clients that are leaving this node. */
     public Departures departures() {
         return departures;
+    }
+
+    /** As {@link RoutingTable#relayBy}, for all tables. */
+    public void relayBy(Function<String, LocalClient> newRelays) {
+        relays = newRelays;
+        current.relayBy(newRelays);
     }
 }

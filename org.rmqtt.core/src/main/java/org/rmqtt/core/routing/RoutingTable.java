@@ -38,6 +38,7 @@ public final class RoutingTable implements StateObserver {
     private final LongAdder subscriptions = new LongAdder();
     private final LongAdder sharedSubscriptions = new LongAdder();
     private final AtomicLong stamp = new AtomicLong();
+    private volatile Function<String, LocalClient> relays = clientId -> null;
     private volatile long version;
     private volatile long index;
     private volatile long lastGain;
@@ -160,6 +161,11 @@ public final class RoutingTable implements StateObserver {
         }
     }
 
+    /** Sets who takes messages for a client that the state does not know; it gives null if nobody does. */
+    void relayBy(Function<String, LocalClient> newRelays) {
+        relays = newRelays;
+    }
+
     /** Gets the routes of each filter that matches a topic name. */
     public void match(String topic, Consumer<FilterRoutes> sink) {
         if (!DirectTopics.is(topic)) {
@@ -173,8 +179,10 @@ public final class RoutingTable implements StateObserver {
             return;
         }
         LocalClient client = home == null ? null : localClients.apply(clientId);
+        Subscription by = client == null ? Subscription.RELAYED : Subscription.DIRECT;
+        client = client == null ? relays.apply(clientId) : client;
         if (client != null) {
-            sink.accept(new LocalSubscription(client, Subscription.DIRECT, 0));
+            sink.accept(new LocalSubscription(client, by, 0));
         }
     }
 

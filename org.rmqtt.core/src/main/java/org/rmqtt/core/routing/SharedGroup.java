@@ -1,6 +1,7 @@
 package org.rmqtt.core.routing;
 
 import java.util.Arrays;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.state.ClientRecord;
@@ -11,6 +12,9 @@ public final class SharedGroup {
 
     private final String name;
     private volatile Member[] members = NOBODY;
+    private volatile Part part;
+
+    private record Part(Member[] of, SharedGroup group) {}
 
     SharedGroup(String name) {
         this.name = name;
@@ -109,5 +113,18 @@ public final class SharedGroup {
 
     boolean isEmpty() {
         return members.length == 0;
+    }
+
+    /** A group of some of the members, which always the same test chooses; this one if it chooses none. */
+    public SharedGroup preferring(Predicate<Member> chosen) {
+        Part known = part;
+        Member[] now = members;
+        if (known == null || known.of != now) {
+            SharedGroup some = new SharedGroup(name);
+            some.members = Arrays.stream(now).filter(chosen).toArray(Member[]::new);
+            known = new Part(now, some.isEmpty() ? this : some);
+            part = known;
+        }
+        return known.group;
     }
 }

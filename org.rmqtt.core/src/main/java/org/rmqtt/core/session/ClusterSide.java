@@ -9,7 +9,7 @@ public final class ClusterSide {
     /** What is asked. */
     public interface Everywhere {
         /** Without a cluster everything that is applied here is applied everywhere. */
-        Everywhere HERE = (index, loop, then) -> then.run();
+        Everywhere HERE = (index, loop, then) -> loop.execute(then);
 
         /** Runs something on a loop when every node that is up has applied an index, or has had long enough. */
         void whenApplied(long index, SessionLoop loop, Runnable then);
@@ -26,6 +26,7 @@ public final class ClusterSide {
     private volatile long handoverMillis = HANDOVER_MILLIS;
     private volatile Everywhere everywhere = Everywhere.HERE;
     private volatile Inboxes inboxes = Inboxes.NONE;
+    private volatile SessionFetcher fetcher;
 
     /**
      * Changes the settings.
@@ -55,7 +56,7 @@ public final class ClusterSide {
 
     /** Whether SUBACK waits until every node has applied the subscription. */
     public boolean subscribeAckAll() {
-        return subscribeAckAll && everywhere != Everywhere.HERE;
+        return fetcher != null || subscribeAckAll && everywhere != Everywhere.HERE;
     }
 
     /** How long an old owner waits for other nodes before it hands a session over all the same, milliseconds. */
@@ -70,7 +71,8 @@ public final class ClusterSide {
 
     /** Who knows what other nodes have applied. */
     public Everywhere everywhere() {
-        return everywhere;
+        SessionFetcher current = fetcher;
+        return current == null ? everywhere : (index, loop, then) -> current.whenAnnounced(loop, then);
     }
 
     /** This node has left its cluster, which has the sessions of these clients; none when it is back. */
@@ -82,5 +84,15 @@ public final class ClusterSide {
     /** Whether the cluster that this node has just left has a client's session: a new one here would take its place. */
     public boolean isLeftBehind(String clientId) {
         return leftBehind.contains(clientId) && System.nanoTime() - leftNanos < LEFT_NANOS;
+    }
+
+    /** This node is one of a broadcast cluster; with null, not any more. */
+    public void setFetcher(SessionFetcher newFetcher) {
+        fetcher = newFetcher;
+    }
+
+    /** Null unless this node is one of a broadcast cluster. */
+    public SessionFetcher fetcher() {
+        return fetcher;
     }
 }

@@ -5,6 +5,8 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
@@ -19,6 +21,7 @@ public final class FeedQueue {
 
     private final Outbound outbound;
     private final long node;
+    private final boolean isLink;
     private long maxBytes = Long.MAX_VALUE;
     private long maxAgeMillis = Long.MAX_VALUE;
     private long dropped;
@@ -30,6 +33,7 @@ public final class FeedQueue {
     FeedQueue(Outbound outbound, long node) {
         this.outbound = outbound;
         this.node = node;
+        this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) > 0;
     }
 
     /** What a message counts for. */
@@ -44,7 +48,12 @@ public final class FeedQueue {
     }
 
     /** In a cluster, the queue of one node is for what is published there. */
-    boolean wants(Message message) {
+    boolean wants(Message message, Share share) {
+        if (isLink || outbound.session().context().services().cluster().fetcher() != null) {
+            long from = message.origin().nodeId();
+            // what is for one receiver goes on to where that is
+            return from == node || from == 0 || share != null || DirectTopics.is(message.topic());
+        }
         return node == 0
                 || node == message.origin().nodeId()
                 || !outbound.session().hasCopies();

@@ -104,7 +104,8 @@ public final class Outbound {
         return memory;
     }
 
-    int queued() {
+    /** How many messages wait. */
+    public int queued() {
         return queue.size();
     }
 
@@ -117,13 +118,14 @@ public final class Outbound {
         return connection != null && tokens == null && mayWrite(QoS.AT_LEAST_ONCE) ? quota : 0;
     }
 
-    int inflight() {
+    /** How many are under way. */
+    public int inflight() {
         return window.size();
     }
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
     void accept(Message message, QoS qos, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
-        if (feed != null && !feed.wants(message)) {
+        if (feed != null && !feed.wants(message, share)) {
             return;
         }
         boolean isKept = records().concern(qos);
@@ -176,7 +178,7 @@ public final class Outbound {
             int[] subscriptionIds,
             Share share,
             long owedBy) {
-        if (feed != null && !feed.wants(message)) {
+        if (feed != null && !feed.wants(message, share)) {
             return;
         }
         Kept kept = records().concern(qos) ? keep(message, qos, retain, subscriptionIds, share) : null;
@@ -854,6 +856,18 @@ public final class Outbound {
         RetainedMessages store = session.context().services().retained();
         content.retained().forEach(owed -> replay(new RetainedReplay(store, owed)));
         drain();
+    }
+
+    /** Holds this in the place of what it has, and keeps it; no client has been here. */
+    void replace(SessionContent content) {
+        List<Kept> before = new ArrayList<>();
+        queue.forEach(each -> before.add(each.kept()));
+        queue.clear();
+        absorb(content, true);
+        session.keepAll();
+        session.context().delivery().keeping().journal().appendAll();
+        // publishers may wait for these
+        records().whenKept(() -> before.forEach(Outbound::settle));
     }
 
     /** What there was is at another node now, or nowhere. */

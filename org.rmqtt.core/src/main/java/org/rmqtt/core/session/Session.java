@@ -48,6 +48,7 @@ public final class Session implements LocalClient {
     private volatile Leaving leaving;
     private boolean ended;
     private boolean isSurrendered;
+    private boolean hasLeft;
     private ClientInfo client;
     private final int createdSeconds = nowSeconds();
     private int connectedSeconds;
@@ -399,6 +400,9 @@ public final class Session implements LocalClient {
     @Override
     public void deliver(Message message, LocalSubscription subscription, SharedFrames shared) {
         SubscriptionOptions options = subscription.options();
+        if (hasLeft && DirectTopics.is(message.topic())) {
+            context.loop().execute(() -> context.delivery().route(message));
+        }
         if (ended || options.noLocal() && clientId.equals(message.origin().clientId()) || isRepeated(message, null)) {
             return;
         }
@@ -579,6 +583,12 @@ public final class Session implements LocalClient {
         outbound.clear();
         unreleased.clear();
         records().clear();
+    }
+
+    void leave() {
+        hasLeft = true;
+        empty();
+        context.services().registry().remove(this);
     }
 
     /** The connection is gone and the session goes on without. */

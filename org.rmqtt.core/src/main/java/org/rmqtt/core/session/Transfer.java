@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.routing.LocalClient;
@@ -261,6 +262,27 @@ public final class Transfer {
         SessionContent content = session.outbound().content(session.unreleased().toList());
         session.outbound().clear();
         return content;
+    }
+
+    // ---- between the nodes of a broadcast cluster
+
+    /** Gives all that the session holds, which stays; null if that does not fit into memory. */
+    public void copy(Consumer<SessionContent> taker) {
+        session.outbound()
+                .queue()
+                .bringBack(fits -> taker.accept(
+                        fits ? session.outbound().content(session.unreleased().toList()) : null));
+    }
+
+    /** Holds this in the place of what {@link #copy} has just given. */
+    public void replace(SessionContent content) {
+        content.unreleased().forEach(session.unreleased()::add);
+        session.outbound().replace(content);
+    }
+
+    /** The session goes on at another node, to which messages for its client alone are sent on. */
+    public void leave() {
+        session.leave();
     }
 
     /** The content is somewhere else now. */

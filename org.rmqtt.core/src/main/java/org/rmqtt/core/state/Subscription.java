@@ -6,6 +6,10 @@ import org.rmqtt.api.mqtt.TopicFilter;
 
 /** One subscription of one client. Written by the applier only. */
 public final class Subscription {
+    /** By this, messages for a client of another node come into the queue for that node. */
+    public static final Subscription RELAYED =
+            new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.AT_LEAST_ONCE));
+
     /** The one that each client has without asking, for messages that name it as their receiver. */
     public static final Subscription DIRECT =
             new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.EXACTLY_ONCE));

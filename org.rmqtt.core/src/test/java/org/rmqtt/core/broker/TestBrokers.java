@@ -40,6 +40,18 @@ final class TestBrokers implements AutoCloseable {
     private record Life(NettyLoops loops, Broker broker) {}
 
     /** So many members, numbered from 1, that keep copies for each other. */
+    private TestBrokers() {}
+
+    /** Nodes that have no log in common. */
+    static TestBrokers alone(int count) {
+        TestBrokers brokers = new TestBrokers();
+        for (long node = 1; node <= count; node++) {
+            brokers.replaceDisk(node);
+            brokers.launch(node);
+        }
+        return brokers;
+    }
+
     TestBrokers(int count) {
         for (long node = 1; node <= count; node++) {
             replaceDisk(node);
@@ -51,7 +63,7 @@ final class TestBrokers implements AutoCloseable {
         net.keepCopies();
     }
 
-    private void launch(long node) {
+    void launch(long node) {
         NettyLoops loops = new NettyLoops(2, "nio");
         Broker broker = new Broker(node, loops);
         lives.put(node, new Life(loops, broker));
@@ -118,6 +130,7 @@ final class TestBrokers implements AutoCloseable {
     }
 
     private static void end(Life life) {
+        life.broker().broadcast().close();
         life.broker().cluster().close();
         life.broker().events().close();
         life.loops().close();

@@ -23,8 +23,8 @@ class RetainedSyncTest {
     private final TestNode node = new TestNode(1);
     private final RetainedMessages retained = new RetainedMessages();
     private long seconds;
-    private final RetainedSync sync = new RetainedSync(
-            retained, node.cluster.hub, node.loop(), node.counters, () -> TimeUnit.SECONDS.toNanos(seconds));
+    private final RetainedSync sync =
+            new RetainedSync(retained, node.cluster.hub, node.loop(), () -> TimeUnit.SECONDS.toNanos(seconds));
 
     @BeforeEach
     void join() {

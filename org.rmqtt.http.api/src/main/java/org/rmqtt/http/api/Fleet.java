@@ -15,6 +15,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -169,7 +170,9 @@ final class Fleet {
     private JsonElement answer(String what, JsonObject with)
             throws InterruptedException, ExecutionException, TimeoutException {
         CompletableFuture<JsonElement> done = local.apply(what, with).toCompletableFuture();
-        if (what.equals("plugin.unload") && new JsonPrimitive(ClusterEndpoints.PLUGIN).equals(with.get("plugin"))) {
+        if (what.equals("plugin.unload")
+                && List.of(ClusterEndpoints.PLUGIN, Broadcast.PLUGIN)
+                        .contains(with.get("plugin").getAsString())) {
             // it ends with the network, which waits for this answer
             done.whenComplete((answer, failure) -> {
                 if (failure != null) {

@@ -11,6 +11,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.support.SecurityServices;
@@ -73,7 +74,12 @@ final class Health {
         };
     }
 
-    private static List<String> cluster(ClusterView cluster) {
+    private List<String> cluster(ClusterView cluster) {
+        for (Readiness plugin : plugins) {
+            if (plugin.plugin().equals(Broadcast.PLUGIN) && !plugin.trouble().isEmpty()) {
+                return List.of("cluster: " + plugin.trouble());
+            }
+        }
         if (!cluster.logReason().isEmpty()) {
             return List.of("cluster: " + cluster.logReason());
         }

@@ -2,9 +2,9 @@ package org.rmqtt.cluster.raft.component;
 
 import java.util.Collection;
 import java.util.List;
+import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
-import org.rmqtt.cluster.raft.settings.Peers;
 
 /**
  * The place of this disk in its cluster, as the leader says: Raft's configuration is the one truth about members, and the one

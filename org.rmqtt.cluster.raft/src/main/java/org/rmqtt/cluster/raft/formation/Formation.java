@@ -6,7 +6,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
-import org.rmqtt.cluster.raft.settings.Peers;
+import org.rmqtt.api.cluster.Peers;
 
 /**
  * Decides how a node without a cluster gets into one. A pure function of who answered what:

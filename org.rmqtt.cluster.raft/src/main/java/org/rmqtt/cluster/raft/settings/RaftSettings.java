@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
+import org.rmqtt.api.cluster.Peers;
 
 /**
  * The configuration of the plug-in, checked.

@@ -4,12 +4,12 @@ import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
+import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 
@@ -26,7 +26,13 @@ public final class SettingsReader {
      * @throws IllegalArgumentException naming PID, key, value and what is allowed
      */
     public static RaftSettings read(RaftConfig config, long nodeId, Path data) {
-        Security security = security(config);
+        Security security = Security.read(
+                CHECK,
+                config.tls_certificate(),
+                config.tls_key(),
+                config.tls_trusted(),
+                config.secret(),
+                config.insecure());
         Peers raftPeers = peers("raft_peer_addrs", config.raft__peer__addrs());
         Peers nodes = peers("node_grpc_addrs", config.node__grpc__addrs());
         requireListed("raft_peer_addrs", raftPeers, nodeId);
@@ -176,27 +182,5 @@ public final class SettingsReader {
                 config.health_exit__code(),
                 config.health_max__continuous__unavailable__count(),
                 parseDuration(config.health_unavailable__check__interval()));
-    }
-
-    private static Security security(RaftConfig config) {
-        Path certificate = file("tls.certificate", config.tls_certificate());
-        Path key = file("tls.key", config.tls_key());
-        Path trusted = file("tls.trusted", config.tls_trusted());
-        if ((certificate == null) != (key == null) || (certificate == null) != (trusted == null)) {
-            throw CHECK.bad("tls", "incomplete", "tls.certificate, tls.key and tls.trusted go together");
-        }
-        String secret = config.secret().isEmpty() ? null : config.secret();
-        return new Security(certificate, key, trusted, secret, config.insecure());
-    }
-
-    private static Path file(String key, String value) {
-        if (value.isEmpty()) {
-            return null;
-        }
-        Path file = Path.of(value);
-        if (!Files.isReadable(file)) {
-            throw CHECK.bad(key, value, "there is no such file, or it cannot be read");
-        }
-        return file;
     }
 }

@@ -1,4 +1,4 @@
-package org.rmqtt.cluster.raft.settings;
+package org.rmqtt.api.cluster;
 
 import java.util.Collections;
 import java.util.LinkedHashMap;

@@ -1,0 +1,203 @@
+package org.rmqtt.core.broadcast;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import org.rmqtt.core.session.InnerIds;
+import org.rmqtt.core.session.RewrittenFilters;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.core.state.Subscription;
+import org.rmqtt.wire.DemandProto;
+import org.rmqtt.wire.PresenceProto;
+
+/** The clients and filters of this node as others are told of them; a read model of its state. Thread-safe. */
+final class Inventory implements StateObserver {
+    /** The connection of commands that move a session, which are no CONNECT and give it no other stamp. */
+    static final long MOVE = -1;
+
+    private final ToLongFunction<String> foreignStamps;
+    private final Map<String, Client> clients = new HashMap<>();
+    private final Map<String, Demand> filters = new HashMap<>();
+    private final List<Reader> readers = new ArrayList<>();
+    private volatile boolean isOn;
+
+    /** What is to be said to one node. */
+    record Reader(Untold<DemandProto> filters, Untold<PresenceProto> clients) {}
+
+    private record Client(long epoch, PresenceProto presence) {}
+
+    private static final class Demand {
+        int subscribers;
+        int connected;
+
+        DemandProto told() {
+            if (subscribers == 0) {
+                return DemandProto.NOBODY;
+            }
+            return connected > 0 ? DemandProto.CONNECTED_MEMBERS : DemandProto.SUBSCRIBERS;
+        }
+    }
+
+    /** {@code foreignStamps} tells the highest stamp that other nodes have for a client. */
+    Inventory(ToLongFunction<String> foreignStamps) {
+        this.foreignStamps = foreignStamps;
+    }
+
+    /** Follows a state from now on, or none; while nothing is applied. */
+    synchronized void follow(BrokerState state) {
+        readers.forEach(reader -> {
+            reader.filters.end();
+            reader.clients.end();
+        });
+        readers.clear();
+        clients.clear();
+        filters.clear();
+        isOn = state != null;
+        for (ClientRecord client : isOn ? state.clients() : List.<ClientRecord>of()) {
+            if (counts(client)) {
+                put(client, client.timeMillis());
+                client.subscriptions().forEach(each -> subscribed(client, each));
+            }
+        }
+    }
+
+    boolean isOn() {
+        return isOn;
+    }
+
+    /** A reader gets all that there is, and each change. */
+    synchronized void read(Reader reader) {
+        readers.removeIf(each -> each.filters.hasEnded() || each == reader);
+        readers.add(reader);
+        reader.filters.begin(
+                filters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
+                        .told())));
+        reader.clients.begin(clients.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().presence)));
+    }
+
+    /** Null if the client has no session here. */
+    synchronized PresenceProto of(String clientId) {
+        Client client = clients.get(clientId);
+        return client == null ? null : client.presence;
+    }
+
+    synchronized boolean hasConnectedMembers(String group) {
+        return filters.containsKey(group) && filters.get(group).connected > 0;
+    }
+
+    /** The session of this node is the newest one of its client, also beside a stamp that has not been announced. */
+    synchronized void renew(String clientId, long stamp) {
+        Client client = clients.get(clientId);
+        if (client != null) {
+            put(
+                    clientId,
+                    new Client(
+                            client.epoch,
+                            client.presence.toBuilder()
+                                    .setStamp(nextStamp(clientId, Math.max(stamp + 1, System.currentTimeMillis())))
+                                    .build()));
+        }
+    }
+
+    /** Whatever the clocks say, what comes after something that is known here is newer. */
+    private long nextStamp(String clientId, long millis) {
+        PresenceProto before = of(clientId);
+        return Math.max(
+                millis, 1 + Math.max(foreignStamps.applyAsLong(clientId), before == null ? 0 : before.getStamp()));
+    }
+
+    private boolean counts(ClientRecord client) {
+        return isOn && !InnerIds.isReserved(client.clientId());
+    }
+
+    @Override
+    public void changed(ClientRecord client) {
+        if (counts(client)) {
+            change(client);
+        }
+    }
+
+    private synchronized void change(ClientRecord client) {
+        Client before = clients.get(client.clientId());
+        if (client.isOnline() != (before != null && before.presence.getOnline())) {
+            client.subscriptions().stream()
+                    .filter(Subscription::isShared)
+                    .forEach(each -> count(each.text(), 0, client.isOnline() ? 1 : -1));
+        }
+        if (client.connectionId() != MOVE && (before == null || before.epoch != client.epoch())) {
+            put(client, nextStamp(client.clientId(), client.timeMillis()));
+        } else {
+            put(client, before == null ? 0 : before.presence.getStamp());
+        }
+    }
+
+    private void put(ClientRecord client, long stamp) {
+        put(
+                client.clientId(),
+                new Client(
+                        client.epoch(),
+                        PresenceProto.newBuilder()
+                                .setStamp(stamp)
+                                .setOnline(client.isOnline())
+                                .setPersistent(client.expirySeconds() > 0)
+                                .build()));
+    }
+
+    private void put(String clientId, Client client) {
+        clients.put(clientId, client);
+        readers.forEach(reader -> reader.clients.add(clientId, client.presence));
+    }
+
+    @Override
+    public void removed(ClientRecord client, Removal why) {
+        if (counts(client)) {
+            synchronized (this) {
+                clients.remove(client.clientId());
+                PresenceProto gone = PresenceProto.newBuilder().setGone(true).build();
+                readers.forEach(reader -> reader.clients.add(client.clientId(), gone));
+            }
+        }
+    }
+
+    @Override
+    public void subscribed(ClientRecord client, Subscription subscription) {
+        if (counts(client)) {
+            count(client, subscription, 1);
+        }
+    }
+
+    @Override
+    public void unsubscribed(ClientRecord client, Subscription subscription) {
+        if (counts(client)) {
+            count(client, subscription, -1);
+        }
+    }
+
+    private synchronized void count(ClientRecord client, Subscription subscription, int more) {
+        if (subscription.isShared()) {
+            PresenceProto presence = of(client.clientId());
+            count(subscription.text(), more, presence != null && presence.getOnline() ? more : 0);
+        } else if (!RewrittenFilters.isNote(subscription.text()) && !PeerLink.isGroup(subscription.matched())) {
+            count(subscription.matched(), more, 0);
+        }
+    }
+
+    private void count(String filter, int subscribers, int connected) {
+        Demand demand = filters.computeIfAbsent(filter, any -> new Demand());
+        DemandProto before = demand.told();
+        demand.subscribers += subscribers;
+        demand.connected += connected;
+        if (demand.subscribers == 0) {
+            filters.remove(filter);
+        }
+        if (demand.told() != before) {
+            readers.forEach(reader -> reader.filters.add(filter, demand.told()));
+        }
+    }
+}

@@ -1,0 +1,277 @@
+package org.rmqtt.core.broadcast;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.LongFunction;
+import java.util.stream.Stream;
+import org.rmqtt.api.cluster.Broadcast;
+import org.rmqtt.api.cluster.PeerListener;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.wire.AnnouncementProto;
+import org.rmqtt.wire.RelayProto;
+import org.rmqtt.wire.RequestProto;
+import org.rmqtt.wire.ResponseProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** This node among the others, as long as it has one network. Confined to the thread of the package but for what the network calls. */
+final class Mesh implements PeerListener {
+    private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
+    private static final long TICK_MILLIS = 250;
+
+    final OwnNode host;
+    final LoopContexts gate;
+    final PeerNetwork network;
+    final Inventory inventory;
+    final ClientTurns turns;
+    final SessionGiver giver;
+    private final LongFunction<PeerNode.Known> known;
+    private final Map<Long, PeerNode> peers = new ConcurrentSkipListMap<>();
+    private final Set<PeerNode> flushing = new HashSet<>();
+    private final Future<?> ticks;
+    private volatile Broadcast.Terms terms;
+
+    Mesh(
+            OwnNode host,
+            LoopContexts gate,
+            PeerNetwork network,
+            Broadcast.Terms terms,
+            Inventory inventory,
+            LongFunction<PeerNode.Known> known) {
+        this.host = host;
+        this.gate = gate;
+        this.network = network;
+        this.inventory = inventory;
+        this.known = known;
+        turns = new ClientTurns(host.thread());
+        giver = new SessionGiver(this);
+        update(terms);
+        RetainedMessages retained = host.services().retained();
+        retained.replicate(host.id());
+        // what this node has acknowledged alone may be nowhere else
+        retained.trustStore();
+        retained.whenChanged(topic -> peers.values().forEach(peer -> peer.retainedChanged(topic)));
+        host.services().cluster().setFetcher(new SessionTaker(this));
+        network.listen(this);
+        network.answerLater(Broadcast.PLUGIN, question -> CompletableFuture.completedFuture(question)
+                .thenComposeAsync(this::answer, host.thread())
+                .thenApply(ResponseProto::toByteArray));
+        ticks = host.thread().scheduleWithFixedDelay(this::tick, 0, TICK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Takes other terms, and the peers that the network has now. */
+    void update(Broadcast.Terms next) {
+        boolean isOther = !next.equals(terms);
+        terms = next;
+        Collection<Long> listed = network.peers();
+        peers().filter(peer -> !listed.contains(peer.id))
+                .forEach(peer -> peers.remove(peer.id).close());
+        if (isOther) {
+            peers().forEach(PeerNode::open);
+        }
+        listed.stream()
+                .filter(id -> id != host.id() && !peers.containsKey(id))
+                .forEach(id -> peers.put(id, new PeerNode(this, id, known.apply(id))));
+    }
+
+    void close() {
+        ticks.cancel(false);
+        host.services().cluster().setFetcher(null);
+        host.services().retained().whenChanged(topic -> {});
+        network.answerLater(Broadcast.PLUGIN, null);
+        giver.thaw(true);
+        peers().forEach(PeerNode::close);
+    }
+
+    /** Any thread. */
+    Broadcast.Terms terms() {
+        return terms;
+    }
+
+    /** Any thread. */
+    Stream<PeerNode> peers() {
+        return peers.values().stream();
+    }
+
+    private void tick() {
+        try {
+            giver.thaw(false);
+            for (PeerNode peer : peers.values()) {
+                peer.tick();
+                endForwards(peer);
+                if (!peer.isQuick()) {
+                    // else that follows from what it is told
+                    peer.subscribe(peer.announced.groups);
+                }
+            }
+        } catch (RuntimeException e) {
+            LOG.error("the look at the other nodes failed", e);
+        }
+    }
+
+    private void endForwards(PeerNode peer) {
+        int forwards = peer.inflow.forwards();
+        if (forwards > 0 && peer.isQuick() && flushing.add(peer)) {
+            // others find out within a tick that it is back, and tell it where clients are now
+            host.thread()
+                    .schedule(
+                            () -> peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
+                                    .thenAccept(answer -> {
+                                        flushing.remove(peer);
+                                        if (answer != null
+                                                && !answer.getUnflushedList().contains(host.id())) {
+                                            peer.inflow.endForwards(forwards);
+                                        }
+                                    }),
+                            2 * TICK_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Done when the nodes that answer know all that this one has now. */
+    CompletableFuture<?> told() {
+        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> peer.announcer.told()))
+                .completeOnTimeout(null, PeerNode.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Completes when the nodes that answer have all that was routed here until now, with the others. */
+    CompletableFuture<List<Long>> flush() {
+        return OwnNode.all(peers().map(peer -> (peer.isQuick()
+                                ? peer.link().flush()
+                                : CompletableFuture.completedFuture(false))
+                        .completeOnTimeout(false, terms.downTimeout().toMillis() / 2, TimeUnit.MILLISECONDS)
+                        .thenApply(isDone -> isDone ? null : peer.id)))
+                .thenApply(ids -> ids.stream().filter(Objects::nonNull).toList());
+    }
+
+    boolean hasConnectedMembers(String group) {
+        return inventory.hasConnectedMembers(group) || peers().anyMatch(peer -> peer.hasConnectedMembers(group));
+    }
+
+    /** Nodes with connected members get the messages of a group; the others only while there is no such node. */
+    void regroup(Collection<String> filters) {
+        List<String> groups = filters.stream().filter(PeerLink::isGroup).toList();
+        if (!groups.isEmpty()) {
+            peers().forEach(peer -> peer.subscribe(groups));
+        }
+    }
+
+    // ---- what other nodes ask
+
+    private CompletableFuture<ResponseProto> answer(PeerNetwork.Question question) {
+        PeerNode peer = peers.get(question.fromNode());
+        RequestProto request;
+        try {
+            request = RequestProto.parseFrom(question.bytes());
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        if (peer == null || ticks.isCancelled()) {
+            return CompletableFuture.failedFuture(new IllegalStateException("it is no peer of this node"));
+        }
+        if (!peer.isQuick() && request.getKind() != RequestProto.Kind.PING) {
+            peer.announcer.tell();
+        }
+        return switch (request.getKind()) {
+            case ANNOUNCE ->
+                peer.opening().thenComposeAsync(open -> onAnnouncement(peer, request.getAnnouncement()), host.thread());
+            case PING, RETAIN -> {
+                request.getRetainedList().forEach(copy -> host.retained().merge(copy, taken -> {}));
+                yield CompletableFuture.completedFuture(ResponseProto.getDefaultInstance());
+            }
+            case FLUSH ->
+                flush().thenApply(missed ->
+                        ResponseProto.newBuilder().addAllUnflushed(missed).build());
+            case FREEZE -> giver.freeze(peer, request.getClientId(), request.getMove());
+            case CONTENT -> giver.content(request.getMove(), request.getUnflushedList());
+            case TAKEN -> giver.taken(request.getMove());
+            case THAW -> CompletableFuture.completedFuture(giver.thaw(request.getMove()));
+            case END -> giver.end(request.getClientId());
+            case DESCRIBE -> giver.describe(request.getClientId());
+            case UNRECOGNIZED ->
+                CompletableFuture.completedFuture(
+                        ResponseProto.newBuilder().setRefused(true).build());
+        };
+    }
+
+    private CompletableFuture<ResponseProto> onAnnouncement(PeerNode peer, AnnouncementProto news) {
+        if (!peer.announced.follows(news)) {
+            return CompletableFuture.completedFuture(
+                    ResponseProto.newBuilder().setRefused(true).build());
+        }
+        Set<String> changed = peer.announced.take(news);
+        news.getClientsMap().keySet().forEach(clientId -> giver.contest(peer, clientId));
+        CompletableFuture<Void> subscribed = peer.subscribe(changed);
+        regroup(changed);
+        if (news.getComplete() && !peer.met.isDone()) {
+            subscribed
+                    .thenComposeAsync(done -> peer.announcer.told(), host.thread())
+                    .thenAccept(peer.met::complete);
+        }
+        // what was retained before a filter was known here is there before its SUBACK; but a full disk is no silence
+        return (changed.isEmpty()
+                        ? subscribed
+                        : subscribed
+                                .thenComposeAsync(done -> peer.retainer.told(), host.thread())
+                                .completeOnTimeout(null, PeerNode.PATIENCE_MILLIS / 2, TimeUnit.MILLISECONDS))
+                .thenApply(done -> ResponseProto.newBuilder()
+                        .setRetainedDigest(host.services().retained().digest())
+                        .build());
+    }
+
+    // ---- the network calls
+
+    private void withFrame(long fromNode, byte[] bytes, BiConsumer<PeerNode, RelayProto> taker) {
+        PeerNode peer = peers.get(fromNode);
+        try {
+            if (peer != null) {
+                taker.accept(peer, RelayProto.parseFrom(bytes));
+            }
+        } catch (InvalidProtocolBufferException e) {
+            host.counters().add(Counter.PEER_BAD_ITEM);
+            LOG.error("a frame of node {} cannot be read: {}", fromNode, e.getMessage());
+        }
+    }
+
+    @Override
+    public void onFrame(long fromNode, int lane, byte[] bytes) {
+        withFrame(
+                fromNode,
+                bytes,
+                (peer, frame) -> peer.inflow.onFrame(frame, reply -> network.reply(fromNode, lane, reply)));
+    }
+
+    @Override
+    public void onReply(long fromNode, int lane, byte[] bytes) {
+        withFrame(fromNode, bytes, (peer, frame) -> {
+            PeerLink link = peer.link();
+            if (frame.getStream() == link.stream) {
+                link.acknowledge(frame.getNumber());
+            }
+        });
+    }
+
+    @Override
+    public void onReady(long toNode, int lane, boolean opened) {
+        Optional.ofNullable(peers.get(toNode)).ifPresent(peer -> peer.link().ready(opened));
+    }
+
+    @Override
+    public void onLost(long toNode, int lane, String why) {
+        LOG.debug("the lane to node {} is lost: {}", toNode, why);
+    }
+}

@@ -1,0 +1,338 @@
+package org.rmqtt.core.broadcast;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.rmqtt.api.cluster.Broadcast;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.session.InnerIds;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.AnnouncementProto;
+import org.rmqtt.wire.DemandProto;
+import org.rmqtt.wire.RelayProto;
+import org.rmqtt.wire.RelayedProto;
+import org.rmqtt.wire.RequestProto;
+import org.rmqtt.wire.ResponseProto;
+import org.rmqtt.wire.RetainedProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Another node: whether it answers, what it is told, and the queue for it. Confined to the thread of the package. */
+final class PeerNode {
+    /** What can go on without a node waits so long for it, once; and one whose port is closed for so long is away. */
+    static final long PATIENCE_MILLIS = 1000;
+
+    /** The lane of messages, which the network opens by itself. */
+    static final int LANE = 0;
+
+    private static final Logger LOG = LoggerFactory.getLogger(PeerNode.class);
+
+    /** What a process knows of a node beyond the life of the plug-in. */
+    record Known(Announced announced, Inflow inflow) {}
+
+    final long id;
+    final Announced announced;
+    final Inflow inflow;
+    final Teller announcer;
+    final Teller retainer;
+
+    /** Done when each has told the other all that it has, or the node has not answered. */
+    final CompletableFuture<Void> met = new CompletableFuture<>();
+
+    private final Mesh mesh;
+    private final OwnNode host;
+    private final Inventory.Reader untold;
+    private final Untold<Boolean> retained;
+
+    /** Null while the link opens. */
+    private Set<String> subscribed;
+
+    private CompletableFuture<Void> opening;
+    private volatile PeerLink link;
+    private volatile boolean isUp;
+    private boolean isFailing = true;
+    private boolean isClosed;
+    private long failingSince;
+    private long row;
+
+    /** The digests of both sides when they were compared last, and when all was sent last. */
+    private List<Long> compared;
+
+    private List<Long> repaired;
+    private long comparedSince;
+
+    PeerNode(Mesh mesh, long id, Known known) {
+        this.mesh = mesh;
+        this.host = mesh.host;
+        this.id = id;
+        announced = known.announced;
+        inflow = known.inflow;
+        announcer = new Teller(host.thread(), this::hasNews, this::announce);
+        retainer = new Teller(host.thread(), this::hasRetained, this::retain);
+        untold = new Inventory.Reader(new Untold<>(announcer::wake), new Untold<>(announcer::wake));
+        retained = new Untold<>(retainer::wake);
+        open();
+    }
+
+    /** Any thread. */
+    boolean isUp() {
+        return isUp;
+    }
+
+    /** Whether it is worth waiting for. */
+    boolean isQuick() {
+        return !isFailing && announcer.waitedMillis() < PATIENCE_MILLIS;
+    }
+
+    /** Any thread. */
+    PeerLink link() {
+        return link;
+    }
+
+    void tick() {
+        if (link.isClosed()) {
+            open();
+        }
+        link.flow(isUp);
+        announcer.tell();
+    }
+
+    void close() {
+        isClosed = true;
+        forget();
+        link.release();
+        met.complete(null);
+    }
+
+    /** Asks; completes on the thread, with null if there is no answer in time. */
+    CompletableFuture<ResponseProto> ask(RequestProto.Builder request, long millis) {
+        return mesh.network
+                .ask(id, Broadcast.PLUGIN, request.build().toByteArray())
+                .toCompletableFuture()
+                .orTimeout(millis, TimeUnit.MILLISECONDS)
+                .handleAsync(
+                        (bytes, failure) -> {
+                            try {
+                                return bytes == null || isClosed ? null : ResponseProto.parseFrom(bytes);
+                            } catch (InvalidProtocolBufferException e) {
+                                LOG.error("an answer of node {} cannot be read: {}", id, e.getMessage());
+                                return null;
+                            }
+                        },
+                        host.thread());
+    }
+
+    CompletableFuture<ResponseProto> ask(RequestProto.Builder request) {
+        return ask(request, mesh.terms().downTimeout().toMillis());
+    }
+
+    static RequestProto.Builder request(RequestProto.Kind kind) {
+        return RequestProto.newBuilder().setKind(kind);
+    }
+
+    // ---- what it is told
+
+    private boolean hasNews() {
+        return !untold.filters().isEmpty() || !untold.clients().isEmpty();
+    }
+
+    private CompletionStage<Boolean> announce() {
+        long asked = System.nanoTime();
+        if (isFailing) {
+            return ask(request(RequestProto.Kind.PING)).thenApply(answer -> !heard(answer, asked));
+        }
+        boolean isFirst = untold.filters().hasEnded() || untold.clients().hasEnded();
+        if (isFirst) {
+            row = ThreadLocalRandom.current().nextLong() | 1;
+            mesh.inventory.read(untold);
+            retained.begin(Map.of());
+            compared = null;
+        }
+        AnnouncementProto.Builder news =
+                AnnouncementProto.newBuilder().setRow(row).setFirst(isFirst);
+        boolean isAll = untold.filters().take((filter, demand) -> {
+                    news.putFilters(filter, demand);
+                    return filter.length();
+                })
+                & untold.clients().take((client, presence) -> {
+                    news.putClients(client, presence);
+                    return client.length();
+                });
+        mesh.regroup(news.getFiltersMap().keySet());
+        return ask(request(RequestProto.Kind.ANNOUNCE).setAnnouncement(news.setComplete(isAll)))
+                .thenApply(answer -> {
+                    if (!heard(answer, asked)) {
+                        return true;
+                    }
+                    if (answer.getRefused()) {
+                        // it is another process
+                        forget();
+                        return false;
+                    }
+                    compare(answer.getRetainedDigest());
+                    return isAll;
+                });
+    }
+
+    private boolean heard(ResponseProto answer, long askedNanos) {
+        if (answer == null) {
+            failingSince = isFailing ? failingSince : askedNanos;
+            forget();
+            met.complete(null);
+        }
+        isFailing = answer == null;
+        boolean wasUp = isUp;
+        isUp = !isFailing || isUp && System.nanoTime() - failingSince < TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        if (isUp != wasUp && !isClosed) {
+            link.flow(isUp);
+            mesh.regroup(announced.groups);
+            if (isUp) {
+                LOG.info("node {} is there", id);
+            } else {
+                LOG.warn("node {} is away; messages for it are queued", id);
+            }
+        }
+        return !isFailing;
+    }
+
+    private void forget() {
+        untold.filters().end();
+        untold.clients().end();
+        retained.end();
+    }
+
+    /** Any thread. */
+    void retainedChanged(String topic) {
+        retained.add(topic, true);
+    }
+
+    private boolean hasRetained() {
+        return !retained.isEmpty();
+    }
+
+    /** All retained messages go there if the two differ when they meet, or while neither changes; the newer version wins. */
+    private void compare(long theirs) {
+        long ours = host.services().retained().digest();
+        List<Long> both = List.of(ours, theirs);
+        // announcements may follow each other more quickly than a change takes
+        comparedSince = both.equals(compared) ? comparedSince : System.nanoTime();
+        boolean stands = System.nanoTime() - comparedSince > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS)
+                && !both.equals(repaired)
+                && retainer.told().isDone();
+        if (retained.hasEnded() || ours != theirs && (compared == null || stands)) {
+            repaired = both;
+            retained.begin(Map.of());
+            retained.begin(host.services().retained().copies().stream()
+                    .collect(Collectors.toMap(RetainedMessages.Copy::topic, copy -> true)));
+            retainer.told();
+        }
+        compared = both;
+    }
+
+    private CompletionStage<Boolean> retain() {
+        RequestProto.Builder request = request(RequestProto.Kind.RETAIN);
+        boolean isAll = retained.take((topic, changed) -> {
+            RetainedProto copy = host.retained().current(topic);
+            if (copy == null || copy.getSerializedSize() > PeerNetwork.MAX_FRAME_BYTES / 2) {
+                return 0;
+            }
+            request.addRetained(copy);
+            return copy.getSerializedSize();
+        });
+        return ask(request).thenApply(answer -> {
+            if (answer == null) {
+                retained.end();
+            }
+            return isAll || answer == null;
+        });
+    }
+
+    // ---- the queue for it
+
+    /** Connects to the queue, also in the place of a connection with other terms. */
+    void open() {
+        PeerLink next = new PeerLink(host, mesh.gate, id, mesh.terms(), this::carry);
+        link = next;
+        subscribed = null;
+        opening = next.opened()
+                .thenCompose(done -> host.client(InnerIds.link(host.id(), id)))
+                .thenComposeAsync(
+                        stored -> {
+                            if (link != next || stored == null) {
+                                return CompletableFuture.completedFuture(null);
+                            }
+                            subscribed = new HashSet<>(OwnNode.filters(stored));
+                            if (!announced.hasSpoken()) {
+                                subscribed.forEach(filter -> announced.put(filter, DemandProto.SUBSCRIBERS));
+                            }
+                            next.flow(isUp);
+                            Set<String> all = new HashSet<>(subscribed);
+                            all.addAll(announced.filters.keySet());
+                            return subscribe(all);
+                        },
+                        host.thread());
+    }
+
+    /** Done when the queue is open. */
+    CompletableFuture<Void> opening() {
+        return opening.copy();
+    }
+
+    /** Lets the queue have those of some filters that the node wants, and not the others. */
+    CompletableFuture<Void> subscribe(Collection<String> filters) {
+        if (subscribed == null) {
+            return opening();
+        }
+        List<String> added = new ArrayList<>();
+        List<String> removed = new ArrayList<>();
+        for (String filter : filters) {
+            boolean wants = announced.filters.containsKey(filter)
+                    && (!PeerLink.isGroup(filter) || hasConnectedMembers(filter) || !mesh.hasConnectedMembers(filter));
+            if (wants && subscribed.add(filter)) {
+                added.add(filter);
+            } else if (!wants && subscribed.remove(filter)) {
+                removed.add(filter);
+            }
+        }
+        return added.isEmpty() && removed.isEmpty()
+                ? CompletableFuture.completedFuture(null)
+                : link.change(added, removed);
+    }
+
+    boolean hasConnectedMembers(String group) {
+        return isUp && announced.filters.get(group) == DemandProto.CONNECTED_MEMBERS;
+    }
+
+    /** On the loop of the link. */
+    private boolean carry(PeerLink from, PeerLink.Frame frame, boolean isOldest) {
+        RelayProto.Builder relay = RelayProto.newBuilder()
+                .setStream(from.stream)
+                .setNumber(frame.number)
+                .setOldest(isOldest);
+        for (PeerLink.Item item : frame.items) {
+            Message message = item.message();
+            RelayedProto.Builder relayed = RelayedProto.newBuilder()
+                    .setMessage(WireMessages.encode(message))
+                    .setGroup(item.group());
+            // it is retained there before it is delivered, see RetainedOrder
+            Message newest = message.retain() ? host.services().retained().kept(message.topic()) : null;
+            if (message.retain() && (newest == null || newest.number() == message.number())) {
+                Optional.ofNullable(host.retained().current(message.topic())).ifPresent(relayed::setRetained);
+            }
+            relay.addMessages(relayed);
+        }
+        return mesh.network.send(id, LANE, relay.build().toByteArray());
+    }
+}

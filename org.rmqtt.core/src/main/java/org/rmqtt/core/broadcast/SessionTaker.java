@@ -1,0 +1,358 @@
+package org.rmqtt.core.broadcast;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.cluster.SessionParts;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionContent;
+import org.rmqtt.core.session.SessionFetcher;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.Reply;
+import org.rmqtt.wire.PresenceProto;
+import org.rmqtt.wire.RequestProto;
+import org.rmqtt.wire.ResponseProto;
+import org.rmqtt.wire.SessionPartProto;
+
+/**
+ * Brings the session of a client that connects here from the node that has it. On the thread of the package.
+ *
+ * <pre>
+ * freeze     the other node closes the connection, and goes on queueing
+ * flush      all that the client has had, or has published, has passed every node
+ * subscribe  a session here queues too, and all nodes know it
+ * flush      all that was routed without knowing it is in the old session
+ * copy       its content
+ * flush      whatever of that comes here too has come
+ * keep       the content, then what is here and not in it; the other node lets go when that is on the disk
+ * </pre>
+ */
+final class SessionTaker implements SessionFetcher {
+
+    /** So many clients at a time make this node ask others. The rest are bounded by the listeners. */
+    private static final int AT_ONCE = 128;
+
+    private static final int MOST_PAUSE_MILLIS = 50;
+
+    private final Mesh mesh;
+    private final OwnNode host;
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private int underWay;
+
+    private record Offer(PeerNode peer, ResponseProto answer) {}
+
+    private record Identity(long number, TopicFilter group) {
+        Identity(SessionContent.Entry entry) {
+            this(
+                    entry.message().number(),
+                    entry.share() == null ? null : entry.share().filter());
+        }
+    }
+
+    SessionTaker(Mesh mesh) {
+        this.mesh = mesh;
+        this.host = mesh.host;
+    }
+
+    /** Tells the messages that a content does not have. */
+    static Predicate<SessionContent.Entry> lacking(SessionContent content) {
+        Set<Identity> had = content.entries().stream()
+                .filter(entry -> entry.message() != null)
+                .map(Identity::new)
+                .collect(Collectors.toSet());
+        return entry -> entry.message() != null && !had.contains(new Identity(entry));
+    }
+
+    @Override
+    public CompletionStage<Runnable> fetch(String clientId, boolean cleanStart) {
+        CompletableFuture<Runnable> result = new CompletableFuture<>();
+        long deadline = System.nanoTime() + 2 * mesh.terms().downTimeout().toNanos();
+        host.thread().execute(() -> attempt(clientId, cleanStart, deadline, result));
+        return result;
+    }
+
+    @Override
+    public void whenAnnounced(SessionLoop loop, Runnable then) {
+        host.thread().execute(() -> mesh.told().thenRunAsync(then, loop::execute));
+    }
+
+    private void attempt(String clientId, boolean cleanStart, long deadline, CompletableFuture<Runnable> result) {
+        mesh.turns.take(clientId).thenAccept(turn -> (cleanStart ? endElsewhere(clientId) : resume(clientId, deadline))
+                .whenCompleteAsync(
+                        (isDone, failure) -> {
+                            if (failure == null && isDone) {
+                                result.complete(turn);
+                                return;
+                            }
+                            turn.run();
+                            if (failure != null || System.nanoTime() - deadline > 0) {
+                                host.counters().add(Counter.HANDOVER_TIMEOUT);
+                                result.completeExceptionally(
+                                        failure != null
+                                                ? failure
+                                                : new IllegalStateException(
+                                                        "another node has not handed over the session in time"));
+                            } else {
+                                host.thread()
+                                        .schedule(
+                                                () -> attempt(clientId, cleanStart, deadline, result),
+                                                1 + ThreadLocalRandom.current().nextInt(MOST_PAUSE_MILLIS),
+                                                TimeUnit.MILLISECONDS);
+                            }
+                        },
+                        host.thread()));
+    }
+
+    private CompletableFuture<Boolean> inLine(Supplier<CompletableFuture<Boolean>> step) {
+        CompletableFuture<Void> turn = new CompletableFuture<>();
+        if (underWay++ < AT_ONCE) {
+            turn.complete(null);
+        } else {
+            waiting.add(() -> turn.complete(null));
+        }
+        return turn.thenCompose(now -> step.get())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            underWay--;
+                            Optional.ofNullable(waiting.poll()).ifPresent(Runnable::run);
+                        },
+                        host.thread());
+    }
+
+    /** A session that is not known here, or whose node does not answer, ends when that hears of the new one. */
+    private CompletableFuture<Boolean> endElsewhere(String clientId) {
+        List<PeerNode> holders = mesh.peers()
+                .filter(peer -> peer.announced.clients.containsKey(clientId))
+                .toList();
+        return holders.isEmpty()
+                ? CompletableFuture.completedFuture(true)
+                : inLine(() -> OwnNode.all(holders.stream()
+                                .filter(PeerNode::isQuick)
+                                .map(peer -> peer.ask(
+                                        PeerNode.request(RequestProto.Kind.END).setClientId(clientId),
+                                        PeerNode.PATIENCE_MILLIS)))
+                        .thenApply(answers ->
+                                answers.stream().noneMatch(answer -> answer != null && answer.getRefused())));
+    }
+
+    private static boolean holds(PeerNode peer, String clientId) {
+        return peer.announced
+                .clients
+                .getOrDefault(clientId, PresenceProto.getDefaultInstance())
+                .getPersistent();
+    }
+
+    /** False if it is to be tried again. */
+    private CompletableFuture<Boolean> resume(String clientId, long deadline) {
+        if (mesh.inventory.of(clientId) != null) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (mesh.terms().refusesAbsent() && mesh.peers().anyMatch(peer -> !peer.isUp() && holds(peer, clientId))) {
+            return CompletableFuture.failedFuture(new IllegalStateException("the node that has the session is away"));
+        }
+        return inLine(
+                () -> System.nanoTime() - deadline > 0 ? CompletableFuture.completedFuture(false) : ask(clientId));
+    }
+
+    /** All are asked, since the news of a session may be slower than its client. */
+    private CompletableFuture<Boolean> ask(String clientId) {
+        long move = ThreadLocalRandom.current().nextLong();
+        RequestProto.Builder freeze =
+                PeerNode.request(RequestProto.Kind.FREEZE).setClientId(clientId).setMove(move);
+        return OwnNode.all(mesh.peers()
+                        .filter(peer -> peer.isQuick() || peer.isUp() && holds(peer, clientId))
+                        .map(peer -> (holds(peer, clientId)
+                                        ? peer.ask(freeze)
+                                        : peer.ask(freeze, PeerNode.PATIENCE_MILLIS))
+                                .thenApply(answer -> new Offer(peer, answer))))
+                .thenCompose(offers -> {
+                    boolean isSure = offers.stream()
+                            .noneMatch(offer ->
+                                    offer.answer == null ? holds(offer.peer, clientId) : offer.answer.getRefused());
+                    List<Offer> open = offers.stream()
+                            .filter(offer -> offer.answer == null
+                                    || !offer.answer.getSession().isEmpty())
+                            .toList();
+                    return open.stream()
+                            .filter(offer -> isSure && offer.answer != null)
+                            .max(Comparator.comparingLong(offer -> offer.answer.getStamp()))
+                            .map(offer -> new Move(offer, move).run())
+                            .orElse(CompletableFuture.completedFuture(isSure))
+                            .whenCompleteAsync(
+                                    (done, failure) -> open.forEach(
+                                            offer -> offer.peer.ask(PeerNode.request(RequestProto.Kind.THAW)
+                                                    .setMove(move))),
+                                    host.thread());
+                });
+    }
+
+    /** The way of one frozen session. Until its last step the other node has all of it. */
+    private final class Move {
+        private final PeerNode giver;
+        private final long number;
+        private final long stamp;
+        private final Command.Import described;
+        private final Session session;
+        private final Set<Long> unflushed = new HashSet<>();
+        private final List<SessionPartProto> parts = new ArrayList<>();
+
+        Move(Offer offer, long number) {
+            this.giver = offer.peer;
+            this.stamp = offer.answer.getStamp();
+            this.number = number;
+            this.described = SessionGiver.session(offer.answer);
+            session = host.shells().apply(described.clientId());
+            session.replicated(described.filters().size(), described.maxQueue());
+        }
+
+        CompletableFuture<Boolean> run() {
+            CompletableFuture<?> steps = CompletableFuture.completedFuture(null);
+            for (Supplier<CompletableFuture<?>> step : List.<Supplier<CompletableFuture<?>>>of(
+                    this::flush, this::subscribe, this::announce, this::flush, this::copy, this::flush, this::keep)) {
+                steps = steps.thenComposeAsync(done -> step.get(), host.thread());
+            }
+            return steps.handleAsync(
+                            (done, failure) -> failure == null
+                                    ? finish()
+                                    : mesh.giver
+                                            .discard(session, entry -> entry.message() != null)
+                                            .thenCompose(ended -> CompletableFuture.<Boolean>failedFuture(failure)),
+                            host.thread())
+                    .thenCompose(Function.identity());
+        }
+
+        private void require(boolean condition) {
+            if (!condition) {
+                throw new IllegalStateException("node " + giver.id + " has not handed over the session");
+            }
+        }
+
+        private CompletableFuture<?> flush() {
+            CompletableFuture<List<Long>> own = mesh.flush();
+            return OwnNode.all(mesh.peers().map(peer -> (peer == giver || peer.isQuick()
+                                    ? peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
+                                    : CompletableFuture.<ResponseProto>completedFuture(null))
+                            .thenAccept(answer -> {
+                                if (answer == null
+                                        || answer.getUnflushedList().contains(giver.id)
+                                        || answer.getUnflushedList().contains(host.id())) {
+                                    unflushed.add(peer.id);
+                                }
+                            })))
+                    .thenCombineAsync(
+                            own,
+                            (done, missed) -> {
+                                require(!unflushed.contains(giver.id) && !missed.contains(giver.id));
+                                return null;
+                            },
+                            host.thread());
+        }
+
+        private CompletableFuture<?> announce() {
+            return OwnNode.all(mesh.peers()
+                            .filter(peer -> peer == giver || peer.isQuick())
+                            .map(peer -> peer.announcer.told()))
+                    .thenRun(
+                            () -> mesh.peers().filter(peer -> !peer.isQuick()).forEach(peer -> unflushed.add(peer.id)));
+        }
+
+        private CompletableFuture<?> subscribe() {
+            return host.behindMessages(session.loop(), done -> done.complete(null))
+                    .thenCompose(done -> {
+                        require(host.services().registry().getOrMake(session.clientId(), id -> session) == session);
+                        // older than the one that it comes from, if both are there after a crash
+                        return host.submit(new Command.Import(
+                                host.services().node(),
+                                session.clientId(),
+                                Inventory.MOVE,
+                                false,
+                                1,
+                                BrokerState.NEVER_EXPIRES,
+                                null,
+                                0,
+                                described.filters(),
+                                false,
+                                described.maxQueue(),
+                                System.currentTimeMillis()));
+                    })
+                    .thenAcceptAsync(
+                            reply -> {
+                                require(reply instanceof Reply.Imported);
+                                session.rebase(((Reply.Imported) reply).epoch());
+                                session.keepAll();
+                            },
+                            session.loop()::execute);
+        }
+
+        private CompletableFuture<Void> copy() {
+            return giver.ask(PeerNode.request(RequestProto.Kind.CONTENT)
+                            .setMove(number)
+                            .addAllUnflushed(unflushed))
+                    .thenCompose(answer -> {
+                        require(answer != null && !answer.getRefused());
+                        parts.add(answer.getPart());
+                        return answer.getPart().getLast() ? CompletableFuture.completedFuture(null) : copy();
+                    });
+        }
+
+        private CompletableFuture<?> keep() {
+            SessionContent content = content();
+            Predicate<SessionContent.Entry> isNewer = lacking(content);
+            return host.<Boolean>behindMessages(
+                            session.loop(), done -> session.transfer().copy(here -> {
+                                if (here == null || session.isEnded()) {
+                                    done.complete(false);
+                                    return;
+                                }
+                                content.entries().addAll(here.only(isNewer).entries());
+                                session.transfer().replace(content);
+                                session.records().whenKept(() -> done.complete(true));
+                            }))
+                    .thenAccept(this::require);
+        }
+
+        private SessionContent content() {
+            SessionPartProto.Builder whole = SessionPartProto.newBuilder();
+            parts.forEach(whole::mergeFrom);
+            parts.clear();
+            try {
+                return SessionParts.content(whole.build());
+            } catch (InvalidProtocolBufferException e) {
+                throw new IllegalStateException("the session of node " + giver.id + " cannot be read", e);
+            }
+        }
+
+        /** If the other node does not hear this, it ends its session when it hears of the newer one. */
+        private CompletableFuture<Boolean> finish() {
+            host.counters().add(Counter.SESSION_ARRIVED);
+            return mesh.giver
+                    .claim(session, described.expirySeconds(), described.maxQueue())
+                    .thenComposeAsync(
+                            claimed -> {
+                                mesh.inventory.renew(session.clientId(), stamp);
+                                return giver.ask(PeerNode.request(RequestProto.Kind.TAKEN)
+                                        .setMove(number));
+                            },
+                            host.thread())
+                    .thenApply(answer -> true);
+        }
+    }
+}
