@@ -15,6 +15,8 @@ import org.rmqtt.core.metrics.Counters;
  * #wants} first, so that an event nobody wants costs one volatile read. Any thread.
  */
 public final class Events implements AutoCloseable {
+    static final int QUEUE_MAX_EVENTS_DEFAULT = 10_000;
+
     private static final int THREADS = 2;
 
     private final Counters counters;
@@ -95,5 +97,15 @@ public final class Events implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdown();
+    }
+
+    /** Tells a listener of all events, where there is no framework. */
+    public void append(BrokerListener listener) {
+        add(
+                listener,
+                listener.getClass().getName(),
+                listener,
+                EventType.parse(new String[] {BrokerListener.ALL}),
+                QUEUE_MAX_EVENTS_DEFAULT);
     }
 }

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
         immediate = true)
 public final class ListenerRegistrar {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerRegistrar.class);
-    private static final int QUEUE_MAX_EVENTS_DEFAULT = 10_000;
 
     private final Events events;
 
@@ -64,6 +63,6 @@ public final class ListenerRegistrar {
 
     private static int maxEvents(Map<String, Object> properties) {
         Object max = properties.get(BrokerListener.QUEUE_MAX_EVENTS);
-        return max instanceof Integer n && n > 0 ? n : QUEUE_MAX_EVENTS_DEFAULT;
+        return max instanceof Integer n && n > 0 ? n : Events.QUEUE_MAX_EVENTS_DEFAULT;
     }
 }

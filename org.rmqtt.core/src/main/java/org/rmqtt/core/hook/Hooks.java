@@ -140,6 +140,24 @@ public final class Hooks {
         return message;
     }
 
+    /** Hangs an object in as each kind of hook that it is, where there is no framework; whether it is any. */
+    public boolean append(Object plugin) {
+        return append(plugin, Gatekeeper.class, gatekeepers)
+                | append(plugin, Authenticator.class, authenticators)
+                | append(plugin, Authorizer.class, authorizers)
+                | append(plugin, PublishInterceptor.class, publishInterceptors)
+                | append(plugin, FilterInterceptor.class, filterInterceptors)
+                | append(plugin, Addressing.class, addressings)
+                | append(plugin, AutoSubscriber.class, autoSubscribers);
+    }
+
+    private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {
+        if (kind.isInstance(plugin)) {
+            services.append(kind.cast(plugin));
+        }
+        return kind.isInstance(plugin);
+    }
+
     /** The enhanced authenticator of a method, or null. */
     public EnhancedAuthenticator enhanced(String method) {
         return methods.get(method);

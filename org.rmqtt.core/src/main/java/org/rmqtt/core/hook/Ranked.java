@@ -55,6 +55,13 @@ public final class Ranked<T> {
         }
     }
 
+    /** Adds a service behind the others, where there is no framework that ranks them. */
+    synchronized void append(T service) {
+        entries.add(new Entry<>(null, new Named<>(service.getClass().getName(), service), null));
+        publish();
+        version++;
+    }
+
     synchronized void remove(ServiceReference<T> reference) {
         removeIf(entry -> entry.reference().equals(reference));
     }

@@ -34,7 +34,7 @@ public final class ListenerComponent implements ListenerInfo {
     public static final String PID = "org.rmqtt.transport.listener";
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerComponent.class);
-    private static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(2);
+    static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(2);
     private static final String SERVICE_PID = "service.pid";
 
     private final String pid;

@@ -1,0 +1,2 @@
+/** Brokers for tests with JUnit Jupiter. */
+package org.rmqtt.embedded.junit;
