@@ -8,6 +8,5 @@ USER rmqtt
 WORKDIR /var/lib/rmqtt
 ENV RMQTT_CLASS_ARCHIVE=/var/lib/rmqtt
 VOLUME ["/var/lib/rmqtt", "/opt/rmqtt/config", "/opt/rmqtt/plugins"]
-EXPOSE 1883 8080 8883 8443
-# What somebody adds wins: RMQTT's "-f ./etc/rmqtt.toml --id 1" works, also with a folder mounted at /app/rmqtt/etc as for its image.
-ENTRYPOINT ["/bin/sh", "-c", "[ ! -d /app/rmqtt/etc ] || cd /app/rmqtt; exec /opt/rmqtt/bin/rmqttd -f /opt/rmqtt/config/rmqtt.toml --data-dir /var/lib/rmqtt/data --plugins-dir /opt/rmqtt/plugins \"$@\"", "rmqttd"]
+EXPOSE 1883 8080 8883 8443 9443/udp
+ENTRYPOINT ["/bin/sh", "/opt/rmqtt/deploy/entrypoint"]

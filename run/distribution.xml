@@ -14,6 +14,6 @@
   </files>
   <fileSets>
     <fileSet><directory>../config</directory><outputDirectory>config</outputDirectory><excludes><exclude>passwd</exclude></excludes></fileSet>
-    <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>kubernetes.yaml</include><include>grafana-dashboard.json</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
+    <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>entrypoint</include><include>kubernetes.yaml</include><include>grafana-dashboard.json</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
   </fileSets>
 </assembly>

@@ -1,6 +1,8 @@
 package org.rmqtt.launcher;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.util.HashMap;
@@ -14,6 +16,7 @@ final class BundleClasses extends ClassLoader {
     private static final String SUFFIX = ".class";
 
     private final Map<String, byte[]> classes = new HashMap<>();
+    private final Map<String, byte[]> texts = new HashMap<>();
 
     /** Loads the classes of the bundles whose file names begin with one of these. */
     BundleClasses(List<String> bundles) throws IOException {
@@ -33,9 +36,16 @@ final class BundleClasses extends ClassLoader {
                     String type =
                             name.substring(0, name.length() - SUFFIX.length()).replace('/', '.');
                     classes.putIfAbsent(type, jar.readAllBytes());
+                } else if (name.endsWith(".toml") || name.endsWith(".md")) {
+                    texts.putIfAbsent(name, jar.readAllBytes());
                 }
             }
         }
+    }
+
+    @Override
+    public InputStream getResourceAsStream(String name) {
+        return texts.containsKey(name) ? new ByteArrayInputStream(texts.get(name)) : super.getResourceAsStream(name);
     }
 
     @Override

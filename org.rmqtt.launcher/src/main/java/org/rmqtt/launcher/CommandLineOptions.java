@@ -74,6 +74,7 @@ record CommandLineOptions(
         }
         return switch (name) {
             case "rmqttd" -> null;
+            case "check" -> new CheckRequest(read(result, null));
             case "backup", "restore" -> {
                 Path file = result.matchedPositionalValue(0, null);
                 yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
@@ -133,28 +134,16 @@ record CommandLineOptions(
         CommandSpec spec = CommandSpec.create().name("rmqttd");
         spec.usageMessage().description("An MQTT broker whose plug-ins can come and go while clients stay connected.");
         addNode(spec);
-        spec.addOption(names("--plugins-default-startups", "NAME", "The plug-ins to start."));
-        spec.addOption(names("--node-grpc-addrs", "ID@HOST:PORT", "The gRPC addresses of all nodes."));
-        spec.addOption(names("--raft-peer-addrs", "ID@HOST:PORT", "The Raft addresses of all nodes."));
-        spec.addOption(OptionSpec.builder("--raft-leader-id")
-                .type(Integer.class)
-                .paramLabel("N")
-                .description("The preferred leader; 0 for none.")
-                .build());
-        spec.addOption(OptionSpec.builder("--bootstrap-majority")
-                .type(boolean.class)
-                .arity("0")
-                .description("By hand, once, on one node: a majority of the listed nodes forms the cluster.")
-                .build());
-        spec.addOption(OptionSpec.builder("--plugins-dir")
-                .type(Path.class)
-                .paramLabel("DIR")
-                .description("A folder whose plug-in jars are started, updated and removed while the broker runs.")
-                .build());
+        addStart(spec);
         spec.addOption(OptionSpec.builder("-V", "--version")
                 .versionHelp(true)
                 .description("Prints the version.")
                 .build());
+        CommandSpec check = command(
+                "check",
+                "Says what each key of a configuration does, and starts nothing. Exits with 0 if all is well, 1 with warnings, 2 with errors.");
+        addStart(check);
+        spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
         spec.addSubcommand("passwd", PasswdRequest.spec());
         spec.addSubcommand("shell", shell());
@@ -188,6 +177,27 @@ record CommandLineOptions(
         spec.addOption(OptionSpec.builder("-h", "--help")
                 .usageHelp(true)
                 .description("Prints this.")
+                .build());
+    }
+
+    private static void addStart(CommandSpec spec) {
+        spec.addOption(names("--plugins-default-startups", "NAME", "The plug-ins to start."));
+        spec.addOption(names("--node-grpc-addrs", "ID@HOST:PORT", "The gRPC addresses of all nodes."));
+        spec.addOption(names("--raft-peer-addrs", "ID@HOST:PORT", "The Raft addresses of all nodes."));
+        spec.addOption(OptionSpec.builder("--raft-leader-id")
+                .type(Integer.class)
+                .paramLabel("N")
+                .description("The preferred leader; 0 for none.")
+                .build());
+        spec.addOption(OptionSpec.builder("--bootstrap-majority")
+                .type(boolean.class)
+                .arity("0")
+                .description("By hand, once, on one node: a majority of the listed nodes forms the cluster.")
+                .build());
+        spec.addOption(OptionSpec.builder("--plugins-dir")
+                .type(Path.class)
+                .paramLabel("DIR")
+                .description("A folder whose plug-in jars are started, updated and removed while the broker runs.")
                 .build());
     }
 

@@ -40,7 +40,7 @@ final class Installation {
     private static final List<String> FOR_PLUGINS = List.of("org.rmqtt.cluster.");
 
     /** A bundle with this manifest header is a plug-in: it is installed, and started only when somebody wants it. */
-    private static final String PLUGIN_HEADER = "RMQTT-Plugin";
+    static final String PLUGIN_HEADER = "RMQTT-Plugin";
 
     /** A plug-in with this one starts before clients can connect, so it is installed with what they need. */
     private static final String FIRST_HEADER = "RMQTT-First";

@@ -33,7 +33,7 @@ public final class Main {
             Thread.currentThread().interrupt();
         } catch (IOException | BundleException | InvalidSyntaxException | IllegalArgumentException e) {
             System.err.println("rmqttd: " + e.getMessage());
-            System.exit(1);
+            System.exit(options.request() == null ? 1 : options.request().failure());
         }
     }
 

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 
-/** What the command line asks of a node that runs. */
+/** What the command line asks for, other than to start a node. */
 interface Request {
     /**
      * Asks, and waits for the answer.
@@ -13,4 +13,9 @@ interface Request {
      * @return the exit code
      */
     int send(Path dataDir, PrintStream out, PrintStream err) throws IOException, InterruptedException;
+
+    /** The exit code if it cannot be done at all. */
+    default int failure() {
+        return 1;
+    }
 }

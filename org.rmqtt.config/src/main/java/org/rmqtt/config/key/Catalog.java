@@ -22,6 +22,8 @@ public final class Catalog {
     private static final String NO_TASKS = "there is no global task executor; every queue has a bound of its own";
     private static final String NO_BUSY = "overload is met by limits of listeners, queues and reading";
     private static final String NO_RPC = "node-to-node addresses belong to the cluster plug-in";
+    private static final String NO_RPC_TUNING = "the keys node_grpc_* of the cluster plug-in say that";
+    private static final String FOR_THE_NODE = "plugins.disabled_default_startups switches that off, for all listeners";
     private static final String NO_BREAKER = "there is no global circuit breaker";
 
     private static final Map<String, Section> MAIN = Map.of(
@@ -80,6 +82,10 @@ public final class Catalog {
             new Section(
                     "",
                     Key.without("server_addr", NO_RPC),
+                    Key.without("server_workers", NO_RPC_TUNING),
+                    Key.without("batch_size", NO_RPC_TUNING),
+                    Key.without("client_concurrency_limit", NO_RPC_TUNING),
+                    Key.without("client_timeout", NO_RPC_TUNING),
                     Key.without("reuseaddr", NO_RPC),
                     Key.without("reuseport", NO_RPC)),
             "circuit_breaker",
@@ -142,6 +148,8 @@ public final class Catalog {
             Key.of("delayed_publish", BOOL),
             Key.of("allow_control_characters", BOOL),
             Key.of("ws_path", TEXT),
+            Key.without("retain_available", FOR_THE_NODE),
+            Key.without("shared_subscription", FOR_THE_NODE),
             Key.of("idle_timeout", new ValueType.Duration("1s", "1d")));
 
     private static final String NO_STORE = "retained messages are kept where rmqtt-session-storage keeps sessions";
@@ -234,6 +242,7 @@ public final class Catalog {
                             Key.of("metrics_sample_interval", new ValueType.Duration("1s", "31d")),
                             Key.of("history_retention", new ValueType.Duration("1m", "31d")),
                             Key.of("message_expiry_interval", new ValueType.Duration("0", "31d")),
+                            Key.without("workers", "Jetty has its own pool"),
                             Key.without("http_reuseaddr", "Jetty sets it"),
                             Key.without("http_reuseport", "Jetty does not share its port"),
                             Key.without("message_type", "nodes ask each other by subject, over the cluster's network"),

@@ -110,6 +110,13 @@ public final class Loader {
             listener(path, rest, raw, source, where);
             return;
         }
+        if (path.equals("node.id")
+                && raw.toString().equals("0")
+                && (sources.commandLine().containsKey(path)
+                        || sources.environment().containsKey("RMQTT_NODE_ID"))) {
+            // RMQTT's way to say that each node is given its own
+            return;
+        }
         Section section = Catalog.main().get(first);
         Key key = section == null ? null : section.key(rest);
         if (key == null) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.WholeFile;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * The files of the configuration: {@code rmqtt.toml}, the folder with the files of plug-ins, and beside them the overlay in
  * the data folder, where changes go whose file cannot be written.
  */
-final class ConfigFiles {
+public final class ConfigFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFiles.class);
     private static final String MAIN = "rmqtt.toml";
     private static final String DEFAULTS = "/rmqtt-default.toml";
@@ -40,6 +41,7 @@ final class ConfigFiles {
 
     private final Path main;
     private final Path overlay;
+    private final Consumer<String> warnings;
     private final Map<String, String> environment;
     private final Map<String, String> commandLine;
     private final Set<String> said = new HashSet<>();
@@ -57,6 +59,17 @@ final class ConfigFiles {
      * @param dataDir the data folder
      */
     ConfigFiles(Path main, Path dataDir, Map<String, String> environment, Map<String, String> commandLine) {
+        this(main, dataDir, environment, commandLine, LOG::warn);
+    }
+
+    /** The same with somebody else than the log to hear of files that are not read. */
+    public ConfigFiles(
+            Path main,
+            Path dataDir,
+            Map<String, String> environment,
+            Map<String, String> commandLine,
+            Consumer<String> warnings) {
+        this.warnings = warnings;
         this.main = main;
         this.overlay = dataDir.resolve("config");
         this.environment = environment;
@@ -73,7 +86,7 @@ final class ConfigFiles {
      *
      * @throws IOException if one cannot be read, or if the folder of plug-ins has gone; the message names it
      */
-    Map<Path, FileText> texts() throws IOException {
+    public Map<Path, FileText> texts() throws IOException {
         Map<Path, FileText> texts = new TreeMap<>();
         if (main != null) {
             texts.put(main, read(main));
@@ -122,7 +135,7 @@ final class ConfigFiles {
                 if (PLUGIN_FILE.matcher(name).matches()) {
                     addIfThere(file, texts);
                 } else if (MISNAMED.matcher(name).matches() && said.add(name)) {
-                    LOG.warn("{} is not read: the file of a plug-in is named like rmqtt-retainer.toml", file);
+                    warnings.accept(file + " is not read: the file of a plug-in is named like rmqtt-retainer.toml");
                 }
             }
         }
@@ -144,7 +157,7 @@ final class ConfigFiles {
         }
         if (!pluginsDirAt.isEmpty() && lastPluginsFolder == null && said.add(pluginsDirAt + lastPluginsDir)) {
             String places = beside.equals(here) ? beside.toString() : beside + " and no " + here;
-            LOG.warn("{}: plugins.dir: there is no {}; plug-ins have their defaults", pluginsDirAt, places);
+            warnings.accept(pluginsDirAt + ": plugins.dir: there is no " + places + "; plug-ins have their defaults");
         }
         return beside;
     }
@@ -171,7 +184,7 @@ final class ConfigFiles {
      *
      * @throws IllegalArgumentException if one is no TOML
      */
-    Sources sources(Map<Path, FileText> texts) {
+    public Sources sources(Map<Path, FileText> texts) {
         List<TomlFile> mains = new ArrayList<>();
         if (main == null) {
             mains.add(TomlFile.parse("built-in configuration", defaults()));

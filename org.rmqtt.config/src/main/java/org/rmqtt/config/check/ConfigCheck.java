@@ -1,0 +1,208 @@
+package org.rmqtt.config.check;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.bridge.settings.Schema;
+import org.rmqtt.config.key.BridgeKeys;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.Key;
+import org.rmqtt.config.key.ListenerPath;
+import org.rmqtt.config.key.Section;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Problem;
+import org.rmqtt.config.load.Sources;
+import org.rmqtt.config.load.Value;
+import org.rmqtt.config.sync.ConfigFiles;
+import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.config.toml.TomlLiteral;
+
+/** Prints what each key of a configuration does here, and what is wrong. */
+public final class ConfigCheck {
+    /** Parts of the core that are plug-ins in RMQTT. */
+    private static final List<String> OF_THE_CORE =
+            List.of("rmqtt-counter", "rmqtt-retainer", "rmqtt-shared-subscription");
+
+    /** These run without being named. */
+    private static final List<String> UNLISTED =
+            List.of("rmqtt-acl", "rmqtt-ban", "rmqtt-http-api", "rmqtt-session-storage");
+
+    private static final int FIRST_OVERRIDE = 3;
+    private static final int SHOWN_CHARS = 100;
+
+    private final Manual manual = new Manual("configuration.md");
+    private final Manual bridges = new Manual("bridges.md");
+    private final List<Problem> problems = new ArrayList<>();
+    private final PrintStream out;
+    private Loaded loaded;
+
+    private ConfigCheck(PrintStream out) throws IOException {
+        this.out = out;
+    }
+
+    /**
+     * Checks.
+     *
+     * @param arguments the file or an empty text, the data folder, the names of all plug-ins with commas, and {@code key=value} for
+     *     each option
+     * @return 0 if all is well, 1 with warnings, 2 with errors
+     */
+    public static int run(String[] arguments, PrintStream out, PrintStream err) throws IOException {
+        ConfigCheck check = new ConfigCheck(out);
+        Map<String, String> options = Arrays.stream(arguments)
+                .skip(FIRST_OVERRIDE)
+                .map(each -> each.split("=", 2))
+                .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+        ConfigFiles files = new ConfigFiles(
+                arguments[0].isEmpty() ? null : Path.of(arguments[0]),
+                Path.of(arguments[1]),
+                System.getenv(),
+                options,
+                text -> check.problems.add(new Problem(Problem.Severity.WARNING, text)));
+        try {
+            check.read(files.sources(files.texts()), List.of(arguments[2].split("\\s*,\\s*")));
+        } catch (IllegalArgumentException e) {
+            check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
+        }
+        return check.sumUp();
+    }
+
+    private void read(Sources sources, List<String> bundled) {
+        loaded = Loader.load(sources);
+        Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
+        Set<String> started = new TreeSet<>(OF_THE_CORE);
+        started.addAll(UNLISTED);
+        started.addAll(List.of((String[]) plugins.get("default_startups")));
+        List.of((String[]) plugins.getOrDefault("disabled_default_startups", new String[0]))
+                .forEach(started::remove);
+        Set<String> there = new TreeSet<>(bundled);
+        there.addAll(OF_THE_CORE);
+
+        sources.main().forEach(file -> print(file, "", this::ofMain));
+        sources.plugins()
+                .forEach((plugin, files) -> files.forEach(file -> print(
+                        file,
+                        started.contains(plugin) ? "" : " (the plug-in is not started)",
+                        path -> ofPlugin(plugin, path, file.values().get(path)))));
+        line("plug-ins: " + String.join(", ", started));
+        problems.addAll(loaded.problems());
+        problems.addAll(StartProblems.of(loaded, started, there));
+    }
+
+    /** {@code meanings} gives null for a key that is not known, whose value may be a secret under a wrong name. */
+    private void print(TomlFile file, String remark, UnaryOperator<String> meanings) {
+        line(file.name() + remark);
+        file.values().forEach((path, value) -> {
+            String meaning = meanings.apply(path);
+            line("%5d  %s = %s"
+                    .formatted(file.places().lineOf(path), path, meaning == null ? "..." : shown(path, value)));
+            line("           " + Objects.requireNonNullElse(meaning, "not known here"));
+        });
+        line("");
+    }
+
+    private static String shown(String path, Object value) {
+        if (KeyCatalog.isSecret(path, value) || path.contains(".params.")) {
+            return "...";
+        }
+        // of a URL the server alone: credentials may stand before it and behind it
+        String text =
+                KeyCatalog.masked(TomlLiteral.of(value)).replaceAll("://(?:[^/\"']*@)?([^/?\"']*)[^\"']*", "://$1...");
+        return text.length() > SHOWN_CHARS ? text.substring(0, SHOWN_CHARS) + "..." : text;
+    }
+
+    private String ofMain(String path) {
+        String[] parts = path.split("\\.", 2);
+        if (parts.length < 2) {
+            return null;
+        }
+        if (parts[0].equals("listener")) {
+            return ListenerPath.of(parts[1])
+                    .filter(listener -> Catalog.LISTENER_KINDS.contains(listener.kind()))
+                    .map(listener -> meaning(
+                            Catalog.listener().key(listener.key()),
+                            Catalog.LISTENER_PID + "~" + listener.kind() + "." + listener.name(),
+                            "# listener ",
+                            listener.key()))
+                    .orElse(null);
+        }
+        Section section = Catalog.main().get(parts[0]);
+        return section == null ? null : meaning(section.key(parts[1]), section.pid(), " " + parts[0], path);
+    }
+
+    private String ofPlugin(String plugin, String path, Object value) {
+        if (BridgeKeys.has(plugin)) {
+            return ofBridge(plugin, path, value);
+        }
+        Section section = Catalog.plugin(plugin);
+        return section == null ? null : meaning(section.key(path), section.pid(), "# " + plugin + ".toml", path);
+    }
+
+    private String meaning(Key key, String pid, String heading, String path) {
+        if (key == null) {
+            return null;
+        }
+        if (!key.acts()) {
+            return "no effect: " + key.meaning();
+        }
+        Value value = loaded.values().getOrDefault(pid, Map.of()).get(key.name());
+        String text = Objects.requireNonNullElse(manual.of(each -> each.contains(heading), path), "acts");
+        return value == null || value.source().compareTo(Value.Source.FILE) <= 0
+                ? text
+                : "overridden by the " + (value.source() == Value.Source.ENVIRONMENT ? "environment" : "command line")
+                        + "; " + text;
+    }
+
+    private String ofBridge(String plugin, String path, Object value) {
+        for (Schema.Finding found : BridgeKeys.findings(plugin, Map.of(path, value))) {
+            if (found.path().equals(path) && found.kind() != Schema.Kind.WRONG) {
+                return found.kind() == Schema.Kind.UNKNOWN
+                        ? null
+                        : found.text().substring(found.text().indexOf("no effect"));
+            }
+        }
+        String kind = "## " + plugin.substring(plugin.lastIndexOf('-') + 1);
+        String key = path.replaceFirst("bridges\\.\\d+\\.(entries\\.\\d+\\.)?", "");
+        return Objects.requireNonNullElse(
+                bridges.of(heading -> heading.equalsIgnoreCase(kind) || heading.contains("all bridges"), key), "acts");
+    }
+
+    private int sumUp() {
+        int errors = 0;
+        int warnings = 0;
+        for (Problem problem : problems.stream()
+                .sorted(Comparator.comparing(Problem::severity).reversed())
+                .toList()) {
+            switch (problem.severity()) {
+                case ERROR, FLAW -> {
+                    errors++;
+                    line("error: " + problem.text());
+                }
+                case WARNING -> {
+                    warnings++;
+                    line("warning: " + problem.text());
+                }
+                case INFO -> line("note: " + problem.text());
+            }
+        }
+        line("errors: " + errors + ", warnings: " + warnings);
+        return errors > 0 ? 2 : Math.min(warnings, 1);
+    }
+
+    /** What a file has does not steer the terminal. */
+    private void line(String text) {
+        out.println(text.replaceAll("\\p{Cc}", "?"));
+    }
+}

@@ -1,0 +1,65 @@
+package org.rmqtt.config.check;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/** What the tables of the manual say that keys do, so that it stands in one place. */
+final class Manual {
+    private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
+
+    private record Row(String heading, String key, String text) {}
+
+    private final List<Row> rows = new ArrayList<>();
+
+    /** One page of docs/. */
+    Manual(String page) throws IOException {
+        try (InputStream in = Manual.class.getResourceAsStream("/" + page)) {
+            String heading = "";
+            List<String> columns = List.of();
+            for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
+                List<String> cells = Arrays.stream(line.split("(?<!\\\\)\\|", -1))
+                        .map(String::strip)
+                        .toList();
+                if (line.startsWith("#")) {
+                    heading = line;
+                } else if (line.startsWith("| key")) {
+                    columns = cells;
+                } else if (line.isEmpty()) {
+                    columns = List.of();
+                } else if (line.startsWith("| `") && !columns.isEmpty()) {
+                    add(heading, columns, cells);
+                }
+            }
+        }
+    }
+
+    private void add(String heading, List<String> columns, List<String> cells) {
+        String text = cells.get(Math.max(columns.indexOf("effect"), columns.indexOf("meaning")));
+        String there = columns.contains("RMQTT") ? cells.get(columns.indexOf("RMQTT")) : "";
+        if (!there.matches("|-|ours|(the )?same")) {
+            text += " (RMQTT: " + there + ")";
+        }
+        String plain =
+                text.replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1").replace("`", "").replace("**", "");
+        QUOTED.matcher(cells.get(1))
+                .results()
+                .forEach(key -> rows.add(new Row(heading, key.group(1).replaceFirst("\\.[<*].*", ""), plain)));
+    }
+
+    /** The text for a key, or for the table that it is in, below some headings; null if there is none. */
+    String of(Predicate<String> headings, String key) {
+        return rows.stream()
+                .filter(row -> headings.test(row.heading) && (key + ".").startsWith(row.key + "."))
+                .max(Comparator.comparingInt(row -> row.key.length()))
+                .map(Row::text)
+                .orElse(null);
+    }
+}

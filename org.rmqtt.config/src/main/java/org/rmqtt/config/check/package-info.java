@@ -1,0 +1,2 @@
+/** {@code rmqttd check}, which runs without the framework. */
+package org.rmqtt.config.check;

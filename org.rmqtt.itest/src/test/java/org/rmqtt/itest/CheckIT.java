@@ -1,0 +1,91 @@
+package org.rmqtt.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
+
+/** {@code rmqttd check}. */
+class CheckIT {
+    @TempDir
+    Path directory;
+
+    private String check(int exit, Path file, String... options) throws Exception {
+        List<String> command = new ArrayList<>(List.of(
+                "sh",
+                "-c",
+                "\"$@\"; echo \"exit $?\"",
+                "sh",
+                BrokerProcess.root().resolve("run/rmqttd").toString(),
+                "check",
+                "-f",
+                file.toString()));
+        command.addAll(List.of(options));
+        String said = Tools.run(directory, command.toArray(String[]::new));
+        assertThat(said).endsWith("exit " + exit + "\n");
+        assertThat(directory.resolve("data")).doesNotExist();
+        return said;
+    }
+
+    private Path write(String name, String text) throws IOException {
+        Files.createDirectories(directory.resolve("plugins"));
+        return Files.writeString(directory.resolve(name), text);
+    }
+
+    @Test
+    void theShippedFilesAreRightAndEachKeyIsExplained() throws Exception {
+        assertThat(check(0, BrokerProcess.root().resolve("config/rmqtt.toml")))
+                .containsPattern("node.id = 1\n +the number of this node")
+                .doesNotContainPattern("(?m)^ +(acts|not known here)?$");
+    }
+
+    @Test
+    void warningsAreNamedAndSecretsAreNot() throws Exception {
+        write(
+                "plugins/rmqtt-web-hook.toml",
+                "urls = ['https://u:hidden@example.org/hidden?k=hidden']\nhmac_secret = 'hidden'\nhmac_secrte = 'hidden'");
+        write("plugins/rmqtt-acl.toml", "rules = [['allow', { user = 'u', password = 'hidden' }]]");
+        assertThat(check(
+                        1,
+                        write(
+                                "rmqtt.toml",
+                                "node.id = 0\ntask.exec_workers = 2\nlistener.quic.q = { addr = '127.0.0.1:1', cert = 'no.pem', key = 'no.pem' }"),
+                        "--id",
+                        "2"))
+                .contains(
+                        "overridden by the command line",
+                        "rmqtt.toml:2: task.exec_workers has no effect",
+                        "listener.quic.q stays closed",
+                        "hmac_secrte is not a known key")
+                .doesNotContain("hidden");
+    }
+
+    @Test
+    void errorsAreNamed() throws Exception {
+        write("plugins/rmqtt-topic-rewrite.toml", "rules = [\n{ action = 'all', source_topic_filter = 'a' }]");
+        assertThat(check(
+                        2,
+                        write("rmqtt.toml", "log.level = 'loud'"),
+                        "--node-grpc-addrs",
+                        "1@node1.example:5363",
+                        "--plugins-default-startups",
+                        "rmqtt-cluster-broadcast",
+                        "rmqtt-topic-rewrite",
+                        "rmqtt-webhook"))
+                .contains(
+                        "rmqtt.toml:1: log.level = loud",
+                        "rewrite.toml:2: rules.0 has no dest_topic",
+                        "insecure = true",
+                        "no plug-in rmqtt-webhook",
+                        "errors: 4");
+        assertThat(check(2, write("rmqtt.toml", "\nlog.level = 'info"))).contains("rmqtt.toml:2");
+        assertThat(check(2, directory.resolve("none.toml"))).contains("is not there");
+    }
+}

@@ -1,0 +1,59 @@
+package org.rmqtt.launcher;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.jar.JarInputStream;
+
+/** {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing. */
+record CheckRequest(CommandLineOptions node) implements Request {
+    private static final String TOOL = "org.rmqtt.config.check.ConfigCheck";
+
+    @Override
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        LogSetup.begin();
+        List<String> arguments = new ArrayList<>(List.of(
+                Objects.toString(NodeDirectories.of(node).configFile(), ""),
+                dataDir.toString(),
+                String.join(",", plugins())));
+        node.overrides().forEach((key, value) -> arguments.add(key + "=" + value));
+        return new BundleClasses(List.of("org.rmqtt.config-", "org.rmqtt.api-")).run(TOOL, arguments, out, err);
+    }
+
+    /** The names of the plug-ins in the jar and in the folder for more. */
+    private List<String> plugins() throws IOException {
+        List<String> names = new ArrayList<>();
+        for (String bundle : BundleStore.names()) {
+            addNames(BundleStore.open(bundle), names);
+        }
+        if (node.pluginsDir() != null) {
+            try (DirectoryStream<Path> jars = Files.newDirectoryStream(node.pluginsDir(), "*.jar")) {
+                for (Path jar : jars) {
+                    addNames(Files.newInputStream(jar), names);
+                }
+            }
+        }
+        return names;
+    }
+
+    private static void addNames(InputStream bundle, List<String> names) throws IOException {
+        try (bundle;
+                JarInputStream jar = new JarInputStream(bundle, false)) {
+            Optional.ofNullable(jar.getManifest())
+                    .map(manifest -> manifest.getMainAttributes().getValue(Installation.PLUGIN_HEADER))
+                    .ifPresent(names::add);
+        }
+    }
+
+    @Override
+    public int failure() {
+        return 2;
+    }
+}
