@@ -12,6 +12,7 @@ import org.rmqtt.bench.load.Folders;
 final class BenchCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final int MOST_LOOPS = 64;
+    private static final String RAFT = "rmqtt-cluster-raft";
     private static final String UP = "Banner RMQTT";
 
     private final Path folder;
@@ -30,17 +31,27 @@ final class BenchCluster implements AutoCloseable {
 
     /** Three nodes that are members, with so many session loops each; keys are lines of the plug-in's file. */
     static BenchCluster start(Path jar, String heap, int loops, String keys) throws IOException, InterruptedException {
+        return start(RAFT, jar, heap, loops, keys);
+    }
+
+    /** The same with either cluster plug-in. */
+    static BenchCluster start(String plugin, Path jar, String heap, int loops, String keys)
+            throws IOException, InterruptedException {
         BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
         try {
             for (int id = 1; id <= NODES; id++) {
-                cluster.add(jar, id, heap).configure(true);
+                cluster.add(jar, id, heap).configure(plugin);
             }
             cluster.keys(keys);
             for (BenchNode node : cluster.nodes) {
                 node.launch();
             }
             for (BenchNode node : cluster.nodes) {
-                cluster.awaitUp(node);
+                if (plugin.equals(RAFT)) {
+                    cluster.awaitUp(node);
+                } else {
+                    node.await(UP);
+                }
             }
         } catch (IOException | InterruptedException | RuntimeException e) {
             cluster.close();
@@ -54,7 +65,7 @@ final class BenchCluster implements AutoCloseable {
         BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
         try {
             BenchNode node = cluster.add(jar, 1, heap);
-            node.configure(false);
+            node.configure(null);
             node.launch();
             node.await(UP);
         } catch (IOException | InterruptedException | RuntimeException e) {

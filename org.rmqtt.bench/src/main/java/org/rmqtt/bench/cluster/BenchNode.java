@@ -33,6 +33,9 @@ final class BenchNode {
     private final List<String> flags;
     private final int loops;
     private final HttpClient http = HttpClient.newHttpClient();
+    /** The name of its cluster plug-in, or null. */
+    private String cluster;
+
     private Process process;
     private String password;
     private long mark;
@@ -67,7 +70,8 @@ final class BenchNode {
     }
 
     /** Writes the broker's file. */
-    void configure(boolean clustered) throws IOException {
+    void configure(String plugin) throws IOException {
+        cluster = plugin;
         Files.writeString(
                 folder.resolve("config/rmqtt.toml"),
                 """
@@ -81,7 +85,7 @@ final class BenchNode {
                 plugins.dir = "plugins/"
                 plugins.default_startups = [%s]
                 """
-                        .formatted(id, loops, mqttPort, httpPort, clustered ? "\"rmqtt-cluster-raft\"" : ""));
+                        .formatted(id, loops, mqttPort, httpPort, plugin == null ? "" : '"' + plugin + '"'));
     }
 
     /** Writes the plug-in's file; in one step, since a running node looks at it at any time. */
@@ -90,7 +94,7 @@ final class BenchNode {
         Files.writeString(written, text);
         Files.move(
                 written,
-                folder.resolve("config/plugins/rmqtt-cluster-raft.toml"),
+                folder.resolve("config/plugins/" + cluster + ".toml"),
                 java.nio.file.StandardCopyOption.ATOMIC_MOVE,
                 java.nio.file.StandardCopyOption.REPLACE_EXISTING);
     }

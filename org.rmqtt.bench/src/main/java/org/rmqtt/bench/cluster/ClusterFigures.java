@@ -21,7 +21,7 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(
             names = "--only",
             split = ",",
-            defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable",
+            defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable,broadcast",
             description = "Parts: ${DEFAULT-VALUE}; durable is copies, reconnect and rolling")
     private List<String> only;
 
@@ -105,6 +105,11 @@ public final class ClusterFigures implements Callable<Integer> {
                     copies();
                     plain("reconnect");
                     plain("rolling");
+                }
+                case "broadcast" -> {
+                    try (BenchCluster cluster = BenchCluster.start("rmqtt-cluster-broadcast", jar, "1g", loops, "")) {
+                        new CrossFigures(cluster, seconds).run(settle, repetitions);
+                    }
                 }
                 case "million" -> {
                     try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "")) {

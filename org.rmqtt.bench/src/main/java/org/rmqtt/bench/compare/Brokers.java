@@ -46,6 +46,7 @@ final class Brokers {
                 case "rmqtt-bridge" ->
                     brokers.add(
                             rmqtt(name, port, Map.of("rmqtt-bridge-egress-mqtt", "", "rmqtt-bridge-egress-kafka", "")));
+                case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "mosquitto", "mosquitto-disk" ->
                     addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(name, port));
@@ -147,5 +148,12 @@ final class Brokers {
         return IntStream.range(1, 100)
                 .mapToObj(i -> "[\"deny\", \"all\", \"pubsub\", [\"bench/%c/closed/" + i + "/#\"]],\n")
                 .collect(Collectors.joining("", "rules = [\n", "[\"allow\", \"all\"]]\n"));
+    }
+
+    /** Rules that begin like the topics of the load, and touch none. */
+    private static String rewrites() {
+        return IntStream.range(0, 100)
+                .mapToObj(i -> "{action = 'all', source_topic_filter = 'bench/+/old" + i + "', dest_topic = 'new'},\n")
+                .collect(Collectors.joining("", "rules = [\n", "]\n"));
     }
 }

@@ -27,7 +27,7 @@ public final class Compare implements Callable<Integer> {
             names = "--peers",
             split = ",",
             defaultValue =
-                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-bridge,mosquitto-disk,hivemq-disk",
+                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk",
             description = "Brokers: ${DEFAULT-VALUE}")
     private List<String> peers;
 

@@ -59,6 +59,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         steady("pairs-2", REAL, Shape.PAIRS, 100, 2, 16),
                         steady("acl-0", RULED, Shape.PAIRS, 100, 0, 16),
                         steady("acl-1", RULED, Shape.PAIRS, 100, 1, 16),
+                        steady("rewrite", List.of("rmqtt", "rmqtt-rewrite"), Shape.PAIRS, 100, 0, 16),
                         steady("fan-in", REAL, Shape.FAN_IN, 1000, 0, 4),
                         new Workload("durable-there", false, KEEPING.subList(0, 2), DurableWorkloads::there),
                         new Workload("durable-away", false, KEEPING, DurableWorkloads::away),

@@ -112,7 +112,7 @@ final class StartProblems {
                 && text(of("rmqtt-http-api"), "http_bearer_token").isEmpty()) {
             found.add(new Problem(
                     Problem.Severity.WARNING,
-                    "rmqtt-http-api: without http_bearer_token the API answers on loopback only"));
+                    "rmqtt-http-api: beyond loopback it stays closed without http_bearer_token"));
         }
     }
 }

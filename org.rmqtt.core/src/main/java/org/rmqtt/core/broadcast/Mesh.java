@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.LongFunction;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerListener;
@@ -66,6 +67,7 @@ final class Mesh implements PeerListener {
         retained.trustStore();
         retained.whenChanged(topic -> peers.values().forEach(peer -> peer.retainedChanged(topic)));
         host.services().cluster().setFetcher(new SessionTaker(this));
+        host.services().cluster().setLeftBehind(Set.of());
         network.listen(this);
         network.answerLater(Broadcast.PLUGIN, question -> CompletableFuture.completedFuture(question)
                 .thenComposeAsync(this::answer, host.thread())
@@ -90,6 +92,16 @@ final class Mesh implements PeerListener {
 
     void close() {
         ticks.cancel(false);
+        // the plug-in may be back in a moment: no second session is begun meanwhile
+        if (!host.cluster().isMember()) {
+            host.services()
+                    .cluster()
+                    .setLeftBehind(peers().filter(PeerNode::isUp)
+                            .flatMap(peer -> peer.announced.clients.entrySet().stream())
+                            .filter(client -> client.getValue().getPersistent())
+                            .map(Map.Entry::getKey)
+                            .collect(Collectors.toSet()));
+        }
         host.services().cluster().setFetcher(null);
         host.services().retained().whenChanged(topic -> {});
         network.answerLater(Broadcast.PLUGIN, null);
@@ -144,8 +156,10 @@ final class Mesh implements PeerListener {
 
     /** Done when the nodes that answer know all that this one has now. */
     CompletableFuture<?> told() {
-        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> peer.announcer.told()))
-                .completeOnTimeout(null, PeerNode.PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
+        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> peer.announcer
+                .told()
+                .completeOnTimeout(
+                        null, PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis(), TimeUnit.MILLISECONDS)));
     }
 
     /** Completes when the nodes that answer have all that was routed here until now, with the others. */

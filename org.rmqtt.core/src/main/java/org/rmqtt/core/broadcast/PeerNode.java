@@ -91,6 +91,11 @@ final class PeerNode {
         return isUp;
     }
 
+    /** Not before it has been asked once. */
+    boolean isAway() {
+        return !isUp && met.isDone();
+    }
+
     /** Whether it is worth waiting for. */
     boolean isQuick() {
         return !isFailing && announcer.waitedMillis() < PATIENCE_MILLIS;

@@ -3,6 +3,7 @@ package org.rmqtt.core.broadcast;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -55,6 +56,7 @@ final class SessionTaker implements SessionFetcher {
     private final Mesh mesh;
     private final OwnNode host;
     private final Queue<Runnable> waiting = new ArrayDeque<>();
+    private final Flushes flushes;
     private int underWay;
 
     private record Offer(PeerNode peer, ResponseProto answer) {}
@@ -70,6 +72,7 @@ final class SessionTaker implements SessionFetcher {
     SessionTaker(Mesh mesh) {
         this.mesh = mesh;
         this.host = mesh.host;
+        this.flushes = new Flushes(mesh);
     }
 
     /** Tells the messages that a content does not have. */
@@ -165,7 +168,7 @@ final class SessionTaker implements SessionFetcher {
         if (mesh.inventory.of(clientId) != null) {
             return CompletableFuture.completedFuture(true);
         }
-        if (mesh.terms().refusesAbsent() && mesh.peers().anyMatch(peer -> !peer.isUp() && holds(peer, clientId))) {
+        if (mesh.terms().refusesAbsent() && mesh.peers().anyMatch(peer -> peer.isAway() && holds(peer, clientId))) {
             return CompletableFuture.failedFuture(new IllegalStateException("the node that has the session is away"));
         }
         return inLine(
@@ -178,7 +181,7 @@ final class SessionTaker implements SessionFetcher {
         RequestProto.Builder freeze =
                 PeerNode.request(RequestProto.Kind.FREEZE).setClientId(clientId).setMove(move);
         return OwnNode.all(mesh.peers()
-                        .filter(peer -> peer.isQuick() || peer.isUp() && holds(peer, clientId))
+                        .filter(peer -> peer.isQuick() || !peer.isAway() && holds(peer, clientId))
                         .map(peer -> (holds(peer, clientId)
                                         ? peer.ask(freeze)
                                         : peer.ask(freeze, PeerNode.PATIENCE_MILLIS))
@@ -246,24 +249,14 @@ final class SessionTaker implements SessionFetcher {
         }
 
         private CompletableFuture<?> flush() {
-            CompletableFuture<List<Long>> own = mesh.flush();
-            return OwnNode.all(mesh.peers().map(peer -> (peer == giver || peer.isQuick()
-                                    ? peer.ask(PeerNode.request(RequestProto.Kind.FLUSH))
-                                    : CompletableFuture.<ResponseProto>completedFuture(null))
-                            .thenAccept(answer -> {
-                                if (answer == null
-                                        || answer.getUnflushedList().contains(giver.id)
-                                        || answer.getUnflushedList().contains(host.id())) {
-                                    unflushed.add(peer.id);
-                                }
-                            })))
-                    .thenCombineAsync(
-                            own,
-                            (done, missed) -> {
-                                require(!unflushed.contains(giver.id) && !missed.contains(giver.id));
-                                return null;
-                            },
-                            host.thread());
+            return flushes.next().thenAccept(missed -> {
+                mesh.peers()
+                        .map(peer -> peer.id)
+                        .filter(node -> missed.get(node) == null
+                                || !Collections.disjoint(missed.get(node), List.of(giver.id, host.id())))
+                        .forEach(unflushed::add);
+                require(!unflushed.contains(giver.id) && !missed.get(host.id()).contains(giver.id));
+            });
         }
 
         private CompletableFuture<?> announce() {

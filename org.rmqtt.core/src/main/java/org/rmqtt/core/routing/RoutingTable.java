@@ -168,11 +168,14 @@ public final class RoutingTable implements StateObserver {
 
     /** Gets the routes of each filter that matches a topic name. */
     public void match(String topic, Consumer<FilterRoutes> sink) {
-        if (!DirectTopics.is(topic)) {
+        if (DirectTopics.is(topic)) {
+            find(DirectTopics.client(topic), sink);
+        } else if (!topic.startsWith(Subscription.NOTE)) {
             tree.match(topic, sink);
-            return;
         }
-        String clientId = DirectTopics.client(topic);
+    }
+
+    private void find(String clientId, Consumer<FilterRoutes> sink) {
         RemoteNode home = homes.get(clientId);
         if (home != null && home.id() != ownNode) {
             sink.accept(home);

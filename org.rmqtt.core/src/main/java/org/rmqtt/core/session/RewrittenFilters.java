@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import static org.rmqtt.core.state.Subscription.NOTE;
+
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,7 +24,6 @@ import org.rmqtt.core.topic.Levels;
  * stays. Confined to the session's loop.
  */
 public final class RewrittenFilters {
-    private static final String NOTE = "$rmqtt/as/";
 
     /** The note of two filters must fit into a topic. */
     private static final int MOST_CHARS = 16_384;

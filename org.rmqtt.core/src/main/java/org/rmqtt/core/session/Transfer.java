@@ -282,6 +282,7 @@ public final class Transfer {
 
     /** The session goes on at another node, to which messages for its client alone are sent on. */
     public void leave() {
+        freeze("the session goes on at another node");
         session.leave();
     }
 

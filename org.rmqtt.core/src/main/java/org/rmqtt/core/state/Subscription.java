@@ -14,6 +14,9 @@ public final class Subscription {
     public static final Subscription DIRECT =
             new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.EXACTLY_ONCE));
 
+    /** A filter that begins so only notes something for its session, and matches no message. */
+    public static final String NOTE = "$rmqtt/as/";
+
     private final Object filter;
     private SubscriptionOptions options;
     private Object route;

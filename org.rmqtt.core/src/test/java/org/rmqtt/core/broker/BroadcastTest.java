@@ -103,6 +103,16 @@ class BroadcastTest {
     }
 
     @Test
+    void aNodeWhosePluginIsBeingRestartedBeginsNoSecondSession() {
+        mesh.leave(3);
+        assertThatThrownBy(() -> mesh.connect(subscriber, 3)).hasMessageContaining("SERVER_UNAVAILABLE");
+        publish("t", "1");
+        mesh.join(3);
+        assertThat(mesh.connect(subscriber, 3)).isTrue();
+        expect(subscriber, "1");
+    }
+
+    @Test
     void aGroupIsServedWhereItsMembersAreConnected() {
         TestClient member = new TestClient("member");
         mesh.connect(member, 3);

@@ -95,6 +95,8 @@ class TopicPluginsIT {
                 other.publish(pair.split(" ")[0], 1, "m");
                 assertThat(device.take().topic()).isEqualTo(pair.split(" ")[1]);
             }
+            assertThat(other.publish("$rmqtt/as/$share%2Fg%2Ffirst/$share%2Fg%2Fold%2Fa%2F1", 1, "to the note"))
+                    .isEqualTo(0x10);
             broker.secure(REWRITE, "restore_topics = false\n" + RULES);
             device.subscribe("$share/g/old/a/1", 1);
             other.publish("first", 1, "m");
