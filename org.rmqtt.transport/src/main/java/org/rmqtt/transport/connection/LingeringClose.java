@@ -41,13 +41,14 @@ public final class LingeringClose extends ChannelDuplexHandler {
 
     /** Throws away what comes from now on, and makes the next close of the channel wait for the client. */
     public static void prepare(Channel channel) {
-        prepare(channel, FREE);
+        // QUIC has no half-closed connections, and no resets
+        if (channel instanceof DuplexChannel) {
+            prepare(channel, FREE);
+        }
     }
 
     static void prepare(Channel channel, Semaphore free) {
-        if (channel instanceof DuplexChannel
-                && channel.isActive()
-                && channel.pipeline().get(LingeringClose.class) == null) {
+        if (channel.isActive() && channel.pipeline().get(LingeringClose.class) == null) {
             channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
             channel.pipeline().addFirst(new LingeringClose(free));
             channel.config().setAutoRead(true);

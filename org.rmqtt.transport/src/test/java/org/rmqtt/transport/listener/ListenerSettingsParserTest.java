@@ -166,7 +166,7 @@ class ListenerSettingsParserTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> parse(Map.of("kind", "tls")))
                 .withMessageContaining("cert = ")
-                .withMessageContaining("tls or wss");
+                .withMessageContaining("tls, wss or quic");
     }
 
     @Test
