@@ -85,7 +85,7 @@ class ShellIT {
 
     @Test
     void theStandardInputBringsManyCommands() throws Exception {
-        Answer answer = shell(directory.resolve("data"), "cluster\nstats\nmetrics\nlb\nhelp\n");
+        Answer answer = shell(directory.resolve("data"), "cluster\nstats\nmetrics\nlb\nhelp all\n");
         assertThat(answer.code()).isZero();
         assertThat(answer.text())
                 .contains("alone")
@@ -94,7 +94,7 @@ class ShellIT {
                 .contains("RMQTT core")
                 .contains("rmqtt:kick");
         Answer wrong = shell(directory.resolve("data"), "nonsense\npublish --qos 7 a b\npublish a/# b\nclients\n");
-        assertThat(wrong.code()).isEqualTo(1);
+        assertThat(wrong.code()).isEqualTo(2);
         assertThat(wrong.text())
                 .contains("Command not found: nonsense")
                 .contains("--qos 7: it must be 0, 1 or 2")
@@ -141,5 +141,34 @@ class ShellIT {
         Answer nowhere = shell(directory.resolve("nowhere"), "", "clients");
         assertThat(nowhere.code()).isEqualTo(1);
         assertThat(nowhere.text()).contains("no node with a shell runs on");
+    }
+
+    @Test
+    void helpNeedsNoNodeAndComesWithAWrongCommand() throws Exception {
+        assertThat(shell(directory.resolve("nowhere"), "", "help").text()).contains("kick CLIENT", "Exit code");
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-jar",
+                        BrokerProcess.jar().toString(),
+                        "shell",
+                        "--data-dir",
+                        directory.resolve("data").toString(),
+                        "kick")
+                .start();
+        assertThat(process.getInputStream()).isEmpty();
+        assertThat(process.getErrorStream()).asString(StandardCharsets.UTF_8).contains("usage: kick CLIENT");
+        assertThat(process.waitFor()).isEqualTo(2);
+        assertThat(shell("nonsense").code()).isEqualTo(2);
+        assertThat(shell("log", "level", "loud").code()).isEqualTo(2);
+    }
+
+    @Test
+    void wordsStayAsTheyAreAndAnswersComeAsJson() throws Exception {
+        shell("publish", "-r", "kept/$x", "it's {a} $b; #c");
+        assertThat(shell("--json", "retained", "#").text().strip())
+                .isEqualTo(
+                        "[{\"topic\":\"kept/$x\",\"qos\":0,\"bytes\":15,\"from\":\"shell\",\"payload\":\"it's {a} $b; #c\"}]");
+        assertThat(shell("log", "level", "info", "--json"))
+                .isEqualTo(new Answer(0, "[{\"level\":\"info\",\"node\":1}]\n"));
     }
 }

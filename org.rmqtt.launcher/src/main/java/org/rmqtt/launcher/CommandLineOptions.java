@@ -4,6 +4,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
@@ -79,7 +80,11 @@ record CommandLineOptions(
                 Path file = result.matchedPositionalValue(0, null);
                 yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
             }
-            case "shell" -> new ShellRequest(String.join(" ", result.matchedPositionalValue(0, new String[0])));
+            case "shell" ->
+                ShellRequest.of(
+                        List.of(result.matchedPositionalValue(0, new String[0])),
+                        (result.hasMatchedOption("--json") ? "--json " : "")
+                                + (result.hasMatchedOption("--local") ? "--local " : ""));
             case "passwd" ->
                 new PasswdRequest(
                         result.matchedPositionalValue(0, null),
@@ -213,6 +218,10 @@ record CommandLineOptions(
                         .arity("0..*")
                         .description("The command with its arguments.")
                         .build());
+        shell.addOption(
+                OptionSpec.builder("--json").description("Answers in JSON.").build());
+        shell.addOption(
+                OptionSpec.builder("--local").description("Asks no other node.").build());
         shell.parser().stopAtPositional(true);
         return shell;
     }

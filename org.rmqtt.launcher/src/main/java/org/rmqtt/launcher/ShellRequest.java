@@ -11,18 +11,34 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * {@code rmqttd shell}: brings commands to a node that runs and shows the answers.
  *
  * @param command the one command, or an empty string for those of the standard input
+ * @param options what goes before each command
  */
-record ShellRequest(String command) implements Request {
+record ShellRequest(String command, String options) implements Request {
     private static final int END = 4;
     private static final int FAILED = 1;
+    private static final int WRONG = 2;
+    private static final int ERRORS = 0x15;
+
+    /** Words of the broker's own commands stay as they are, # and $ included, unless somebody has written them for Gogo. */
+    static ShellRequest of(List<String> words, String options) {
+        boolean isPlain = !words.isEmpty()
+                && !ShellHelp.of(words.get(0)).isEmpty()
+                && words.stream().noneMatch(word -> word.matches("(?s)[|;]|['\"].*"));
+        return new ShellRequest(
+                words.stream().map(word -> isPlain ? literal(word) : word).collect(Collectors.joining(" ")), options);
+    }
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        if (helps(command, out)) {
+            return 0;
+        }
         Path file = dataDir.resolve("shell");
         if (!Files.isReadable(file)) {
             err.println("rmqttd: no node with a shell runs on " + dataDir + ", or its file shell cannot be read");
@@ -37,12 +53,12 @@ record ShellRequest(String command) implements Request {
             to.print(lines.get(1) + "\n");
             to.flush();
             return command.isEmpty()
-                    ? converse(to, socket.getInputStream(), out)
-                    : ask(command, to, socket.getInputStream(), out);
+                    ? converse(to, socket.getInputStream(), out, err)
+                    : ask(command, to, socket.getInputStream(), out, err);
         }
     }
 
-    private static int converse(PrintStream to, InputStream from, PrintStream out) throws IOException {
+    private int converse(PrintStream to, InputStream from, PrintStream out, PrintStream err) throws IOException {
         boolean terminal = System.console() != null;
         BufferedReader keyboard = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
         int worst = 0;
@@ -55,22 +71,46 @@ record ShellRequest(String command) implements Request {
             if (line == null || line.equals("exit") || line.equals("quit")) {
                 return worst;
             }
-            if (!line.isBlank()) {
-                worst = Math.max(worst, ask(line, to, from, out));
+            if (!line.isBlank() && !helps(line, out)) {
+                worst = Math.max(worst, ask(line.strip(), to, from, out, err));
             }
         }
     }
 
-    private static int ask(String line, PrintStream to, InputStream from, PrintStream out) throws IOException {
-        to.print(line.replace('\n', ' ') + "\n");
+    private int ask(String line, PrintStream to, InputStream from, PrintStream out, PrintStream err)
+            throws IOException {
+        PrintStream shown = out;
+        to.print(options + (line.equals("help all") ? "help" : line.replace('\n', ' ')) + "\n");
         to.flush();
         for (int c = from.read(); c != END; c = from.read()) {
             if (c < 0) {
                 throw new IOException("the node has closed the shell");
             }
-            out.write(c);
+            if (c == ERRORS) {
+                out.flush();
+                shown = err;
+            } else {
+                shown.write(c);
+            }
         }
         out.flush();
-        return from.read() == '0' ? 0 : FAILED;
+        int status = from.read() - '0';
+        if (status == WRONG) {
+            err.print(ShellHelp.of(line.split(" ")[0]));
+        }
+        err.flush();
+        return status == 0 || status == WRONG ? status : FAILED;
+    }
+
+    private static boolean helps(String line, PrintStream out) {
+        String help = ShellHelp.answer(line);
+        out.print(help);
+        return !help.isEmpty();
+    }
+
+    private static String literal(String word) {
+        return word.isEmpty() || word.equals("null")
+                ? "'" + word + "'"
+                : word.replaceAll("[\\p{Punct}\\s&&[^_./-]]", "\\\\$0");
     }
 }

@@ -75,7 +75,8 @@ final class StoreCommands {
         Path folder = result.matchedPositionalValue(0, null);
         if (name.equals(BACKUP)) {
             // the node may have another working directory
-            return new ShellRequest("backup '" + folder.toAbsolutePath().normalize() + "'");
+            return ShellRequest.of(
+                    List.of("backup", folder.toAbsolutePath().normalize().toString()), "");
         }
         List<String> arguments = new ArrayList<>(List.of(name, folder.toString()));
         Path file = result.matchedPositionalValue(1, null);

@@ -29,12 +29,12 @@ public final class BanCommands {
 
     /** Lists. */
     @Descriptor("the bans that hold now, the newest first")
-    public String bans() {
+    public Object bans() {
         Table table = new Table("kind", "value", "lasts", "reason");
         bans.all().stream()
                 .limit(Commands.MAX_ROWS)
                 .forEach(ban -> table.row(ban.kind().word(), ban.value(), ban.end(), ban.reason()));
-        return table.toString();
+        return table;
     }
 
     /** Bans. */
@@ -45,7 +45,7 @@ public final class BanCommands {
             @Descriptor("a duration such as 1h, or forever") String duration,
             @Descriptor("a reason") String... reason)
             throws InterruptedException, TimeoutException {
-        Ban ban = Ban.of(kind, value, duration, String.join(" ", reason));
+        Ban ban = UsageException.reading(() -> Ban.of(kind, value, duration, String.join(" ", reason)));
         Commands.await(bans.add(ban));
         return "banned " + ban.end();
     }
@@ -55,7 +55,7 @@ public final class BanCommands {
     public String unban(
             @Descriptor("clientid, username or ipaddr") String kind, @Descriptor("as it was banned") String value)
             throws InterruptedException, TimeoutException {
-        if (!Commands.await(bans.lift(Ban.Kind.of(kind), value))) {
+        if (!Commands.await(bans.lift(UsageException.reading(() -> Ban.Kind.of(kind)), value))) {
             throw new IllegalArgumentException("there is no such ban");
         }
         return "lifted";

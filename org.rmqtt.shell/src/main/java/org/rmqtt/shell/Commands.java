@@ -3,16 +3,15 @@ package org.rmqtt.shell;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Comparator;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.apache.felix.service.command.Parameter;
 import org.osgi.service.cm.Configuration;
@@ -21,11 +20,9 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.broker.BrokerRuntime;
-import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginRegistry.PluginException;
-import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -50,23 +47,31 @@ import org.rmqtt.api.mqtt.Topics;
             "osgi.command.function=kick",
             "osgi.command.function=giveup",
             "osgi.command.function=publish",
+            "osgi.command.function=health",
+            "osgi.command.function=log",
+            "osgi.command.function=retained",
             "osgi.command.function=trace"
         })
 public final class Commands {
     static final int MAX_ROWS = 1000;
     private static final long PATIENCE_SECONDS = 30;
-    private static final String LOG_PID = "org.rmqtt.log";
+    private static final int PAYLOAD_BYTES = 60;
+    private static final List<String> LEVELS = List.of("trace", "debug", "info", "warn", "error", "off");
+    static final String LOG_PID = "org.rmqtt.log";
 
     private final BrokerRuntime runtime;
     private final PluginRegistry plugins;
     private final ConfigurationAdmin configurations;
+    private final AllNodes nodes;
 
     /** Commands on the broker of this node. */
     @Activate
     public Commands(
             @Reference BrokerRuntime runtime,
             @Reference PluginRegistry plugins,
-            @Reference ConfigurationAdmin configurations) {
+            @Reference ConfigurationAdmin configurations,
+            @Reference AllNodes nodes) {
+        this.nodes = nodes;
         this.runtime = runtime;
         this.plugins = plugins;
         this.configurations = configurations;
@@ -80,46 +85,66 @@ public final class Commands {
         }
     }
 
-    /** Shows sessions of this node. */
-    @Descriptor("the sessions of this node whose client identifier contains a text")
-    public String clients(@Descriptor("a part of the client identifier; none: all") String... parts)
-            throws InterruptedException, TimeoutException {
-        String part = String.join(" ", parts);
-        Table table = new Table("client", "state", "address", "version", "user", "subscriptions", "queue", "inflight");
-        await(runtime.clients(view -> view.client().clientId().contains(part), MAX_ROWS)).stream()
-                .sorted(Comparator.comparing(view -> view.client().clientId()))
-                .forEach(view -> table.row(row(view)));
-        return table.toString();
+    /** Shows sessions. */
+    @Descriptor("the sessions whose client identifier contains a text")
+    public Object clients(
+            CommandSession session, @Descriptor("a part of the client identifier; none: all") String... parts) {
+        return nodes.ask(session, "clients", String.join(" ", parts));
     }
 
-    private static Object[] row(ClientView view) {
-        return new Object[] {
-            view.client().clientId(),
-            view.connected() ? "connected" : "away",
-            view.client().connection().remoteText(),
-            view.client().version(),
-            view.client().username() == null ? "-" : view.client().username(),
-            view.subscriptions(),
-            view.queueMessages(),
-            view.inflightMessages()
-        };
+    /** Shows alarms. */
+    @Descriptor("the alarms of all nodes; fails if there is one")
+    public Object health(CommandSession session) {
+        return nodes.ask(session, "health", "");
+    }
+
+    /** Shows or sets the level of the log. */
+    @Descriptor("shows or sets the level of the log on all nodes: log level, log level debug")
+    public Object log(CommandSession session, String... words) {
+        if (words.length == 0
+                || words.length > 2
+                || !words[0].equals("level")
+                || words.length == 2 && !LEVELS.contains(words[1])) {
+            throw new UsageException("log takes level, and to set it one of " + String.join(", ", LEVELS));
+        }
+        return nodes.ask(session, "level", words.length == 2 ? words[1] : "");
+    }
+
+    /** Shows retained messages. */
+    @Descriptor("retained messages, with the beginning of their payloads")
+    public Object retained(@Descriptor("a topic filter; none: all") String... words) {
+        String filter = words.length == 0 ? "#" : String.join(" ", words);
+        if (!Topics.isValidFilter(filter)) {
+            throw new UsageException(filter + " is no topic filter");
+        }
+        Table table = new Table("topic", "QoS", "bytes", "from", "payload");
+        for (Message message : runtime.retained(filter, 0, MAX_ROWS)) {
+            byte[] payload = message.payload();
+            table.row(
+                    message.topic(),
+                    message.qos().value(),
+                    payload.length,
+                    message.origin().clientId(),
+                    new String(payload, 0, Math.min(payload.length, PAYLOAD_BYTES), StandardCharsets.UTF_8));
+        }
+        return table;
     }
 
     /** Shows the subscriptions of a client. */
     @Descriptor("the subscriptions of one client, on whatever node it is, or of all")
-    public String subs(@Descriptor("a client identifier; none: all") String... clientId)
+    public Object subs(@Descriptor("a client identifier; none: all") String... clientId)
             throws InterruptedException, TimeoutException {
         String wanted = String.join(" ", clientId);
         Table table = new Table("client", "filter", "QoS", "node");
         await(wanted.isEmpty() ? runtime.routes(route -> true, MAX_ROWS) : runtime.subscriptions(wanted))
                 .forEach(route -> table.row(
                         route.clientId(), route.text(), route.options().qos().value(), route.nodeId()));
-        return table.toString();
+        return table;
     }
 
     /** Shows who gets a topic. */
     @Descriptor("the filters of all nodes, or those that a topic matches")
-    public String routes(@Descriptor("a topic name; none: all filters") String... topic)
+    public Object routes(@Descriptor("a topic name; none: all filters") String... topic)
             throws InterruptedException, TimeoutException {
         String wanted = String.join(" ", topic);
         Table table = new Table("filter", "client", "node", "state", "as");
@@ -130,7 +155,7 @@ public final class Commands {
                         route.nodeId(),
                         route.online() ? "connected" : "away",
                         route.text()));
-        return table.toString();
+        return table;
     }
 
     private static boolean matches(RouteView route, String topic) {
@@ -139,7 +164,7 @@ public final class Commands {
 
     /** Shows the cluster. */
     @Descriptor("the cluster as this node sees it")
-    public String cluster() throws InterruptedException, TimeoutException {
+    public Object cluster() throws InterruptedException, TimeoutException {
         ClusterView view = await(runtime.cluster());
         Table table = new Table("what", "value");
         table.row("node", view.nodeId());
@@ -148,21 +173,17 @@ public final class Commands {
         table.row("leader", view.leaderId());
         table.row("cluster", view.clusterId());
         table.row("log", view.logState() + " " + view.logReason());
-        table.row("applied", view.applied());
+        table.row("applied", view.member() ? view.applied() : null);
         table.row("digest", String.format("%016x", view.digest()));
         table.row("level", view.level());
         new TreeMap<>(view.figures()).forEach(table::row);
-        return table.toString();
+        return table;
     }
 
     /** Shows the plug-ins. */
-    @Descriptor("the plug-ins of this node")
-    public String plugins() {
-        Table table = new Table("plug-in", "state", "version", "detail");
-        for (PluginView view : plugins.plugins()) {
-            table.row(view.name(), view.state(), view.version(), view.detail());
-        }
-        return table.toString();
+    @Descriptor("the plug-ins of each node")
+    public Object plugins(CommandSession session) {
+        return nodes.ask(session, "plugins", "");
     }
 
     /** Starts or stops a plug-in. */
@@ -172,7 +193,7 @@ public final class Commands {
         switch (verb) {
             case "start" -> plugins.start(name);
             case "stop" -> plugins.stop(name);
-            default -> throw new IllegalArgumentException("plugins takes start or stop and a name, not " + verb);
+            default -> throw new UsageException("plugins takes start or stop and a name, not " + verb);
         }
         return plugins.plugins().stream()
                 .filter(view -> view.name().equals(name))
@@ -183,21 +204,15 @@ public final class Commands {
     }
 
     /** Shows gauges. */
-    @Descriptor("what goes up and down on this node")
-    public String stats() {
-        return figures(runtime.gauges());
+    @Descriptor("what goes up and down on each node")
+    public Object stats(CommandSession session) {
+        return nodes.ask(session, "stats", "");
     }
 
     /** Shows counters. */
-    @Descriptor("what this node has counted")
-    public String metrics() {
-        return figures(runtime.counters());
-    }
-
-    private static String figures(Map<String, Long> figures) {
-        Table table = new Table("name", "value");
-        figures.forEach(table::row);
-        return table.toString();
+    @Descriptor("what each node has counted")
+    public Object metrics(CommandSession session) {
+        return nodes.ask(session, "metrics", "");
     }
 
     /** Ends a session. */
@@ -215,7 +230,7 @@ public final class Commands {
     public String giveup(@Descriptor("the numbers of the nodes") long... nodes)
             throws InterruptedException, TimeoutException {
         if (nodes.length == 0) {
-            throw new IllegalArgumentException("giveup takes the numbers of nodes");
+            throw new UsageException("giveup takes the numbers of nodes");
         }
         return await(runtime.giveUp(Arrays.stream(nodes).boxed().toList())) + " sessions have ended";
     }
@@ -236,10 +251,10 @@ public final class Commands {
             @Descriptor("the payload") String payload)
             throws InterruptedException, TimeoutException {
         if (qos < 0 || qos > 2) {
-            throw new IllegalArgumentException("--qos " + qos + ": it must be 0, 1 or 2");
+            throw new UsageException("--qos " + qos + ": it must be 0, 1 or 2");
         }
         if (!Topics.isValidName(topic) || Topics.hasControl(topic)) {
-            throw new IllegalArgumentException(topic + " is no topic name");
+            throw new UsageException(topic + " is no topic name");
         }
         boolean any = await(runtime.publish(new Message(
                 topic,
@@ -267,7 +282,7 @@ public final class Commands {
                 values.stream()
                         .filter(text -> TopicFilter.parse(text).isEmpty())
                         .forEach(text -> {
-                            throw new IllegalArgumentException(text + " is no topic filter");
+                            throw new UsageException(text + " is no topic filter");
                         });
                 properties.put("trace_topics", values.toArray(String[]::new));
             }
@@ -275,7 +290,7 @@ public final class Commands {
                 properties.put("trace_clients", new String[0]);
                 properties.put("trace_topics", new String[0]);
             }
-            default -> throw new IllegalArgumentException("trace takes client <id> ..., topic <filter> ..., or off");
+            default -> throw new UsageException("trace takes client <id> ..., topic <filter> ..., or off");
         }
         configuration.update(properties);
         return what.equals("off") ? "nothing is traced" : "traced: " + what + " " + String.join(" ", values);

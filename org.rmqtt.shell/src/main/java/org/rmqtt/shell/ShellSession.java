@@ -7,7 +7,11 @@ import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
@@ -18,12 +22,16 @@ import org.osgi.framework.ServiceReference;
 
 /**
  * One shell. The other side says the token in a line, then a command in each line. Each answer ends with {@link #END} and
- * {@code 0}, or {@code 1} if the command has failed.
+ * {@code 0}, {@code 1} if the command has failed, or {@code 2} if it was written wrongly.
  */
 final class ShellSession {
     /** Ends an answer; the status follows. */
     static final char END = 4;
 
+    /** What follows in an answer is for the standard error. */
+    private static final char ERRORS = 0x15;
+
+    private static final Pattern OPTIONS = Pattern.compile("^(?:--(?:json|local) ){1,4}|(?: --(?:json|local)){1,2}$");
     private static final int MAX_LINE = 64 * 1024;
     private static final int GREETING_MILLIS = 5000;
     private static final String BUNDLES = "org.apache.felix.gogo.";
@@ -52,7 +60,7 @@ final class ShellSession {
                 context.getService(reference).createSession(InputStream.nullInputStream(), out, out)) {
             session.put("SCOPE", "rmqtt:*");
             for (String line = line(in); line != null; line = line(in)) {
-                out.print("" + END + (execute(session, line, out) ? '0' : '1'));
+                out.print("" + END + execute(session, line.strip(), out));
                 out.flush();
             }
         } finally {
@@ -60,16 +68,29 @@ final class ShellSession {
         }
     }
 
-    private boolean execute(CommandSession session, String line, PrintStream out) {
+    private int execute(CommandSession session, String line, PrintStream out) {
+        String options = OPTIONS.matcher(line).results().map(MatchResult::group).collect(Collectors.joining());
+        boolean isJson = options.contains("--json");
+        session.put(AllNodes.LOCAL, options.contains("--local"));
         try {
-            Object result = session.execute(line);
-            if (result != null) {
-                out.println(session.format(result, Converter.INSPECT));
+            Object result = session.execute(OPTIONS.matcher(line).replaceAll(""));
+            if (result instanceof Table table) {
+                out.println(isJson ? table.json() : table);
+                table.troubles().forEach(trouble -> out.println(ERRORS + trouble));
+                return table.troubles().isEmpty() ? 0 : 1;
             }
-            return true;
+            if (result != null) {
+                String text = session.format(result, Converter.INSPECT).toString();
+                out.println(isJson ? Table.GSON.toJson(Map.of("result", text)) : text);
+            }
+            return 0;
         } catch (Exception e) {
-            out.println(e.getMessage() == null ? e.toString() : e.getMessage());
-            return false;
+            String why = e.getMessage() == null ? e.toString() : e.getMessage();
+            boolean isUnfit = why.startsWith("Cannot coerce");
+            out.println(ERRORS + (isUnfit ? "these arguments do not fit the command" : Table.printable(why)));
+            // Gogo does not export the classes of its own complaints
+            boolean isOfGogo = e.getClass().getName().startsWith(BUNDLES);
+            return e instanceof UsageException || isUnfit || isOfGogo ? 2 : 1;
         }
     }
 

@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.api.security.ClientInfo;
 
 /** The running broker of this node. Thread-safe; nothing blocks. */
 @ProviderType
@@ -141,4 +142,16 @@ public interface BrokerRuntime {
      * that message.
      */
     Map<String, HistogramView> histograms();
+
+    /** Of the sessions of this node that have lost a message since some time, those that have lost most, in that order. */
+    CompletionStage<List<DropView>> drops(long sinceMillis, int limit);
+
+    /** What one session of this node has lost; empty if nothing. */
+    CompletionStage<Optional<DropView>> drops(String clientId);
+
+    /** The delayed messages of this node, in no order. It completes on a loop: sort them elsewhere. */
+    CompletionStage<List<DelayedView>> delayed();
+
+    /** Where a message of a client would go, as far as plug-ins can tell from its topic. Nothing is published. */
+    CompletionStage<Destination> destination(ClientInfo client, String topic);
 }

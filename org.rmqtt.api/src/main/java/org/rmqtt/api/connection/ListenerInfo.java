@@ -1,6 +1,8 @@
 package org.rmqtt.api.connection;
 
 import java.net.InetSocketAddress;
+import java.time.Instant;
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** What is known of one listener: a service of the transport for banners, consoles and metrics. Thread-safe. */
@@ -30,5 +32,10 @@ public interface ListenerInfo {
     /** Whether it lets clients in that have neither credentials nor a certificate. */
     default boolean admitsAnybody() {
         return false;
+    }
+
+    /** When the first certificate of the chain in use ends; empty without TLS. */
+    default Optional<Instant> certificateEnd() {
+        return Optional.empty();
     }
 }

@@ -38,7 +38,12 @@ public final class EventFields {
 
     /** When it happened, in the time zone of the broker, for the field {@code time}. */
     public static String time(BrokerEvent event) {
-        return TIME.format(Instant.ofEpochMilli(event.timeMillis()));
+        return time(event.timeMillis());
+    }
+
+    /** Any time in the same form. */
+    public static String time(long millis) {
+        return TIME.format(Instant.ofEpochMilli(millis));
     }
 
     private EventFields add(long nodeId, BrokerEvent event) {

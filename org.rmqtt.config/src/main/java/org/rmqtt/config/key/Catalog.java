@@ -157,7 +157,7 @@ public final class Catalog {
     private static final String NO_HISTORY_STORE = "the history is a file of the data folder";
     private static final String HOOK_EVENTS = "(session_(created|terminated|subscribed|unsubscribed)"
             + "|client_(connect|connack|connected|disconnected|subscribe|unsubscribe)"
-            + "|message_(publish|delivered|acked|dropped)|offline_message)";
+            + "|message_(publish|delivered|acked|dropped)|offline_message|alarm_(raised|cleared))";
 
     private static final Map<String, Section> PLUGINS = Map.of(
             "rmqtt-cluster-raft",

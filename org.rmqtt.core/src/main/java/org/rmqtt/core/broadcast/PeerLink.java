@@ -29,9 +29,9 @@ import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.session.InnerIds;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.state.Reply;
 
 /**

@@ -17,7 +17,7 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.session.InnerIds;
+import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;

@@ -12,6 +12,9 @@ import java.util.function.Predicate;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.broker.DelayedView;
+import org.rmqtt.api.broker.Destination;
+import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.StreamView;
@@ -25,6 +28,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.Subscribing;
 import org.rmqtt.core.cluster.GivingUp;
@@ -38,6 +42,7 @@ import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
 import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.topic.DirectTopics;
 
 /** The running broker as a service. */
 final class NodeRuntime implements BrokerRuntime {
@@ -142,15 +147,7 @@ final class NodeRuntime implements BrokerRuntime {
     public boolean removeRetained(String topic) {
         boolean existed =
                 !broker.retained().select(topic, System.currentTimeMillis()).isEmpty();
-        broker.retained()
-                .accept(new Message(
-                        topic,
-                        new byte[0],
-                        QoS.AT_MOST_ONCE,
-                        true,
-                        MessageProperties.NONE,
-                        new Origin(Origin.Kind.ADMIN, nodeId(), "api", null, null),
-                        System.currentTimeMillis()));
+        broker.retained().accept(empty(topic));
         return existed;
     }
 
@@ -214,5 +211,43 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public Map<String, Long> gauges() {
         return broker.stats().all();
+    }
+
+    @Override
+    public CompletionStage<List<DropView>> drops(long sinceMillis, int limit) {
+        return SessionViews.drops(broker.services().registry().all(), sinceMillis, limit);
+    }
+
+    @Override
+    public CompletionStage<Optional<DropView>> drops(String clientId) {
+        Session session = broker.services().registry().get(clientId);
+        return session == null ? CompletableFuture.completedFuture(Optional.empty()) : SessionViews.drops(session);
+    }
+
+    @Override
+    public CompletionStage<List<DelayedView>> delayed() {
+        return broker.delayed().views();
+    }
+
+    @Override
+    public CompletionStage<Destination> destination(ClientInfo client, String topic) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    String rewritten = broker.hooks().topicOf(client, topic);
+                    String routed = broker.hooks().addressed(empty(rewritten)).topic();
+                    return new Destination(rewritten, DirectTopics.is(routed) ? DirectTopics.client(routed) : null);
+                },
+                broker.systemLoop()::execute);
+    }
+
+    private Message empty(String topic) {
+        return new Message(
+                topic,
+                new byte[0],
+                QoS.AT_MOST_ONCE,
+                true,
+                MessageProperties.NONE,
+                new Origin(Origin.Kind.ADMIN, nodeId(), "api", null, null),
+                System.currentTimeMillis());
     }
 }

@@ -1,16 +1,21 @@
 package org.rmqtt.core.delivery;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * Messages of {@code $delayed/{seconds}/{topic}} that wait for their time. They live on one loop; any thread may add. At
@@ -86,6 +91,21 @@ public final class DelayedMessages {
     /** How many wait. */
     public int count() {
         return count.get();
+    }
+
+    /** Those that wait, in no order. */
+    public CompletionStage<List<DelayedView>> views() {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    long nanos = System.nanoTime();
+                    long millis = System.currentTimeMillis();
+                    return waiting.stream()
+                            .map(each -> new DelayedView(
+                                    DirectTopics.shown(each.message),
+                                    millis + TimeUnit.NANOSECONDS.toMillis(each.dueNanos - nanos)))
+                            .toList();
+                },
+                loop::execute);
     }
 
     /** Routes a message after a delay in seconds. */

@@ -11,6 +11,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.Subscription;
 import org.rmqtt.core.topic.DirectTopics;
@@ -222,7 +223,7 @@ public final class RoutingTable implements StateObserver {
         return filters.sum();
     }
 
-    /** How many subscriptions there are. */
+    /** How many subscriptions the clients of this node have. */
     public long subscriptionCount() {
         return subscriptions.sum();
     }
@@ -244,9 +245,18 @@ public final class RoutingTable implements StateObserver {
         } else {
             connect(many(known, filter), client, subscription);
         }
-        subscriptions.increment();
-        if (subscription.isShared()) {
-            sharedSubscriptions.increment();
+        count(client, subscription, 1);
+    }
+
+    /** Each is counted by the node of its client alone, so that the figures of all nodes add up. */
+    private void count(ClientRecord client, Subscription subscription, int change) {
+        if (subscription.route() instanceof LocalSubscription
+                && !subscription.matched().startsWith(Subscription.NOTE)
+                && InnerIds.peerOfLink(client.clientId()) < 0) {
+            subscriptions.add(change);
+            if (subscription.isShared()) {
+                sharedSubscriptions.add(change);
+            }
         }
     }
 
@@ -319,11 +329,8 @@ public final class RoutingTable implements StateObserver {
         if (subscription.route() instanceof LocalSubscription local) {
             local.leave();
         }
+        count(client, subscription, -1);
         subscription.setRoute(null);
-        subscriptions.decrement();
-        if (subscription.isShared()) {
-            sharedSubscriptions.decrement();
-        }
     }
 
     @Override
@@ -337,9 +344,11 @@ public final class RoutingTable implements StateObserver {
             String filter = subscription.matched();
             FilterRoutes routes = tree.get(filter);
             Object oldRoute = subscription.route();
+            count(client, subscription, -1);
             subscription.setRoute(null);
             if (routes instanceof ManyRoutes many) {
                 connect(many, client, subscription);
+                count(client, subscription, 1);
                 if (subscription.isShared()) {
                     continue;
                 }
@@ -350,6 +359,7 @@ public final class RoutingTable implements StateObserver {
                 }
             } else {
                 tree.put(filter, alone(client, subscription));
+                count(client, subscription, 1);
                 version++;
             }
             if (oldRoute instanceof LocalSubscription local) {

@@ -468,7 +468,7 @@ final class ClientQueue implements Iterable<Queued> {
             left.reading.heir = entries -> entries.forEach(Kept::settle);
         }
         left.shelf.drop(left.shelf.size(), journal());
-        outbound.session().context().news().droppedUnread(DropReason.SESSION_ENDED, count);
+        outbound.session().context().news().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
         done.run();
     }
 

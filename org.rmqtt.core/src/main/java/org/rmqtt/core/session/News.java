@@ -226,17 +226,19 @@ public final class News {
     /** There was no memory for a message; to its client that is a full queue. */
     void droppedForMemory(Session session, Message message) {
         session.context().delivery().memory().budget().notices().dropped(session.clientId());
+        session.drops().add(DropReason.QUEUE_FULL, 1);
         emitDropped(session, message, DropReason.QUEUE_FULL);
     }
 
     /** A message does not reach the client of a session. */
     public void dropped(Session session, Message message, DropReason reason) {
-        droppedUnread(reason, 1);
+        droppedUnread(session, reason, 1);
         emitDropped(session, message, reason);
     }
 
     /** The same for messages that are not in memory: nobody is told which. */
-    void droppedUnread(DropReason reason, int count) {
+    void droppedUnread(Session session, DropReason reason, int count) {
+        session.drops().add(reason, count);
         counters.add(
                 switch (reason) {
                     case QUEUE_FULL -> Counter.DROPPED_QUEUE_FULL;
@@ -254,6 +256,7 @@ public final class News {
     }
 
     private void emitDropped(Session session, Message message, DropReason reason) {
+        session.drops().lastWas(message);
         if (wants(EventType.MESSAGE_DROPPED)) {
             emit(
                     EventType.MESSAGE_DROPPED,

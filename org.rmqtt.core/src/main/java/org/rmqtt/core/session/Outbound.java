@@ -28,6 +28,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.state.InnerIds;
 
 /**
  * The way of messages to one client: written at once while the connection, the receive window and the rate limit allow
@@ -309,7 +310,7 @@ public final class Outbound {
 
     /** Messages that only the journal had do not reach the client. */
     void droppedUnread(int count) {
-        news().droppedUnread(DropReason.QUEUE_FULL, count);
+        news().droppedUnread(session, DropReason.QUEUE_FULL, count);
         if (feed != null) {
             feed.dropped(count);
         }

@@ -7,10 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
-import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 
 /**
@@ -54,7 +54,7 @@ final class RetainedDebt {
             waiting += each.remaining();
         }
         if (waiting > MAX_MESSAGES) {
-            session.context().counters().add(Counter.DROPPED_QUEUE_FULL, replay.remaining());
+            session.context().news().droppedUnread(session, DropReason.QUEUE_FULL, replay.remaining());
         } else {
             replays.add(replay);
         }

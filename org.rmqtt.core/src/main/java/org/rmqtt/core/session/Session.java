@@ -2,8 +2,10 @@ package org.rmqtt.core.session;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.rmqtt.api.broker.ClientView;
+import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -38,6 +40,7 @@ public final class Session implements LocalClient {
     private final Transfer transfer = new Transfer(this);
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
+    private SessionDrops drops;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
     /** Null unless the shared state names copies of the inbox. */
@@ -356,6 +359,18 @@ public final class Session implements LocalClient {
                 outbound.maxQueued(),
                 outbound.inflight(),
                 current == null ? 0 : client.connection().policy().delivery().maxInflight());
+    }
+
+    /** Made with the first message that is dropped. */
+    SessionDrops drops() {
+        if (drops == null) {
+            drops = new SessionDrops();
+        }
+        return drops;
+    }
+
+    Optional<DropView> dropView() {
+        return drops == null || ended ? Optional.empty() : Optional.of(drops.view(clientId));
     }
 
     private static long millis(int seconds) {

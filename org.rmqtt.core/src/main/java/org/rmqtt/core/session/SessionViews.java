@@ -2,10 +2,13 @@ package org.rmqtt.core.session;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -14,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.ClientView;
+import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
 
 /**
@@ -54,6 +58,31 @@ public final class SessionViews {
         });
         views.next();
         return views.done.thenApply(nothing -> List.copyOf(found));
+    }
+
+    /** What a session has lost. */
+    public static CompletionStage<Optional<DropView>> drops(Session session) {
+        return CompletableFuture.supplyAsync(session::dropView, session.loop()::execute);
+    }
+
+    /** Of the sessions that have lost a message since some time, those that have lost most. */
+    public static CompletionStage<List<DropView>> drops(Iterable<Session> sessions, long sinceMillis, int limit) {
+        Comparator<DropView> order = Comparator.comparingLong(DropView::total);
+        Queue<DropView> worst = new PriorityQueue<>(order);
+        SessionViews views = new SessionViews(sessions, session -> {
+            session.dropView().filter(view -> view.lastMillis() >= sinceMillis).ifPresent(view -> {
+                synchronized (worst) {
+                    worst.add(view);
+                    if (worst.size() > limit) {
+                        worst.poll();
+                    }
+                }
+            });
+            return true;
+        });
+        views.next();
+        return views.done.thenApply(
+                nothing -> worst.stream().sorted(order.reversed()).toList());
     }
 
     /** How many messages wait for all sessions, and how many are on their way to or from them, by RMQTT's names. */

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.session.InnerIds;
+import org.rmqtt.core.state.InnerIds;
 
 /** What a broadcast cluster does while a node is away, and when it is back. */
 class BroadcastTest {

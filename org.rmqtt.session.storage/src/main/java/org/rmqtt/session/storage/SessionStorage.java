@@ -22,6 +22,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.session.storage.disk.DiskFolder;
@@ -84,6 +85,7 @@ public final class SessionStorage implements PluginFigures {
         journal = new DiskJournal(
                 this::open, Runtime.getRuntime().maxMemory() / WAITING_PART, mostBytes(config(properties)));
         offer(Journal.class, journal, Map.of());
+        offer(Backup.class, folder -> journal.backUp(() -> new DiskFolder(folder.resolve("sessions"), 0)), Map.of());
         offer(
                 BackupCommand.class,
                 new BackupCommand(journal),

@@ -7,7 +7,9 @@ import io.netty.channel.ServerChannel;
 import io.netty.channel.unix.UnixChannelOption;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -321,5 +323,10 @@ final class Listener implements ListenerInfo {
         ListenerSettings now = settings();
         return now.policy().access().allowAnonymous()
                 && (now.tls() == null || !now.tls().requireClient());
+    }
+
+    @Override
+    public Optional<Instant> certificateEnd() {
+        return Optional.ofNullable(terms.certificates()).map(CertificateStore::end);
     }
 }

@@ -2,7 +2,9 @@ package org.rmqtt.transport.listener;
 
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -141,5 +143,10 @@ public final class ListenerComponent implements ListenerInfo {
     @Override
     public boolean admitsAnybody() {
         return listener != null && listener.admitsAnybody();
+    }
+
+    @Override
+    public Optional<Instant> certificateEnd() {
+        return listener == null ? Optional.empty() : listener.certificateEnd();
     }
 }

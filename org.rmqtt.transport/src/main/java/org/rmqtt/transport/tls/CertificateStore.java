@@ -8,6 +8,7 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -29,6 +30,7 @@ public final class CertificateStore implements AutoCloseable {
     private final BiFunction<KeyMaterial, TlsSettings, SslContext> builder;
     private final ScheduledExecutorService watcher;
     private volatile SslContext context;
+    private volatile Instant end;
     private List<String> seen;
 
     /**
@@ -71,12 +73,21 @@ public final class CertificateStore implements AutoCloseable {
         return context;
     }
 
+    /** When the first certificate of the chain in force ends. */
+    public Instant end() {
+        return end;
+    }
+
     private SslContext read() {
         try {
             KeyMaterial own = KeyMaterial.read(settings.certificate(), settings.key(), settings.keyPassword());
             SslContext fresh = builder.apply(own, settings);
             own.warnings(Instant.now())
                     .forEach(warning -> LOG.warn("listener {}: {}: {}", listener, settings.certificate(), warning));
+            end = own.chain().stream()
+                    .map(each -> each.getNotAfter().toInstant())
+                    .min(Comparator.naturalOrder())
+                    .orElseThrow();
             return fresh;
         } catch (IllegalArgumentException e) {
             throw new IllegalStateException(e.getMessage(), e);

@@ -24,9 +24,15 @@ enum HookEvent {
     MESSAGE_DELIVERED(BrokerEvent.MessageDelivered.class),
     MESSAGE_ACKED(BrokerEvent.MessageAcked.class),
     MESSAGE_DROPPED(BrokerEvent.MessageDropped.class),
-    OFFLINE_MESSAGE(BrokerEvent.MessageQueued.class);
+    OFFLINE_MESSAGE(BrokerEvent.MessageQueued.class),
+    ALARM_RAISED,
+    ALARM_CLEARED;
 
     private final List<Class<? extends BrokerEvent>> types;
+
+    HookEvent() {
+        types = List.of();
+    }
 
     HookEvent(Class<? extends BrokerEvent> type) {
         types = List.of(type);

@@ -19,11 +19,13 @@ import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.event.EventFields;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.operation.Alarm;
+import org.rmqtt.api.operation.AlarmListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns events into JSON and hands them to the targets of their rules. Events come on one thread at a time. */
-final class Hooks implements BrokerListener, AutoCloseable {
+/** Turns events into JSON and hands them to the targets of their rules. Events come on one thread at a time, alarms on another. */
+final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
     private static final long DRAIN_SECONDS = 3;
 
@@ -98,13 +100,35 @@ final class Hooks implements BrokerListener, AutoCloseable {
         for (Rule rule : wanted) {
             if (rule.wants(event.topic())) {
                 fields = fields == null ? EventFields.of(nodeId, event) : fields;
-                String json = json(rule, event, fields);
-                rule.urls().forEach(url -> {
-                    Target target = targets.get(url);
-                    if (target != null) {
-                        target.add(event.clientId(), json);
-                    }
-                });
+                send(rule, event.clientId(), json(rule, event, fields));
+            }
+        }
+    }
+
+    @Override
+    public void onAlarm(Alarm alarm) {
+        boolean isOver = alarm.untilMillis() != 0;
+        for (Rule rule : settings.rules()) {
+            if (rule.event() == (isOver ? HookEvent.ALARM_CLEARED : HookEvent.ALARM_RAISED)) {
+                Map<String, Object> shown = new LinkedHashMap<>();
+                shown.put("action", rule.action());
+                shown.put("node", nodeId);
+                shown.put("kind", alarm.kind());
+                shown.put("subject", alarm.subject());
+                shown.put("text", alarm.text());
+                shown.put("raised_at", alarm.sinceMillis());
+                shown.put("time", EventFields.time(isOver ? alarm.untilMillis() : alarm.sinceMillis()));
+                send(rule, alarm.kind(), gson.toJson(shown));
+            }
+        }
+    }
+
+    /** What has the same key stays in order. */
+    private void send(Rule rule, String key, String json) {
+        for (String url : rule.urls()) {
+            Target target = targets.get(url);
+            if (target != null) {
+                target.add(key, json);
             }
         }
     }

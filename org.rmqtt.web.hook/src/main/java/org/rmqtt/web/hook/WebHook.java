@@ -17,6 +17,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.operation.AlarmListener;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,6 +97,7 @@ public final class WebHook implements PluginFigures {
 
     private final Hooks hooks;
     private final ServiceRegistration<BrokerListener> registration;
+    private final ServiceRegistration<AlarmListener> alarms;
 
     /** Tells what happens from now on. */
     @Activate
@@ -103,6 +105,7 @@ public final class WebHook implements PluginFigures {
         HookSettings settings = HookSettings.of(properties);
         hooks = new Hooks(runtime.nodeId(), settings);
         registration = context.registerService(BrokerListener.class, hooks, wanted(settings));
+        alarms = context.registerService(AlarmListener.class, hooks, null);
         say(settings);
     }
 
@@ -137,6 +140,7 @@ public final class WebHook implements PluginFigures {
     @Deactivate
     void deactivate() {
         registration.unregister();
+        alarms.unregister();
         hooks.close();
         LOG.info("web-hook ends: {}", hooks.figures().counters());
     }

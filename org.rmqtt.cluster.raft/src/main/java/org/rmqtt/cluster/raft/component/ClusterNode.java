@@ -397,4 +397,9 @@ public final class ClusterNode implements AutoCloseable {
         network.close();
         ready.completeExceptionally(new IllegalStateException("the cluster plug-in stops"));
     }
+
+    /** Copies a snapshot of now to a file. Any thread. */
+    CompletionStage<String> backUp(Path target) {
+        return requests.backUp(target);
+    }
 }

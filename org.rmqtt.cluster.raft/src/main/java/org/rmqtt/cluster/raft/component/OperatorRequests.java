@@ -9,6 +9,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.cluster.raft.formation.Identity;
@@ -27,12 +32,16 @@ import org.slf4j.LoggerFactory;
 final class OperatorRequests {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequests.class);
     private static final Duration OLDEST = Duration.ofMinutes(1);
+    private static final long DOWNLOAD_MINUTES = 5;
 
     private final Path file;
     private final Path answer;
     private final Supplier<View> view;
     private final Changer changer;
+    private final BlockingQueue<Download> download = new ArrayBlockingQueue<>(1);
     private Request open;
+
+    private record Download(Path target, CompletableFuture<String> done) {}
 
     private record Request(String number, String verb, String argument) {}
 
@@ -62,8 +71,29 @@ final class OperatorRequests {
         this.changer = changer;
     }
 
+    /** Asks for a back-up without the file of requests. Any thread. */
+    CompletionStage<String> backUp(Path target) {
+        Download wanted =
+                new Download(target, new CompletableFuture<String>().orTimeout(DOWNLOAD_MINUTES, TimeUnit.MINUTES));
+        return download.offer(wanted)
+                ? wanted.done
+                : CompletableFuture.failedFuture(new IllegalStateException("another back-up is being made"));
+    }
+
+    private void stepDownload(Download wanted) {
+        try {
+            if (!wanted.done.isDone()) {
+                backup(wanted.target).ifPresent(wanted.done::complete);
+            }
+        } catch (IOException | RuntimeException e) {
+            wanted.done.completeExceptionally(e);
+        }
+        download.removeIf(each -> each.done.isDone());
+    }
+
     /** Does the next thing for a request, if there is one. */
     void step() {
+        Optional.ofNullable(download.peek()).ifPresent(this::stepDownload);
         try {
             if (open == null && Files.exists(file)) {
                 open = take();

@@ -20,6 +20,7 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.cluster.raft.settings.RaftConfig;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
@@ -45,6 +46,7 @@ public final class RaftComponent implements Services {
     private final StateMachine machine;
     private final ServiceRegistration<Readiness> readiness;
     private volatile ClusterNode node;
+    private volatile ServiceRegistration<Backup> backup;
     private volatile String wrong = "";
 
     /**
@@ -85,6 +87,8 @@ public final class RaftComponent implements Services {
 
     private void begin(RaftSettings settings) {
         node = new ClusterNode(settings, data, networks, machine, this, this::exit);
+        backup = context.registerService(
+                Backup.class, (Backup) folder -> node.backUp(folder.resolve("cluster.snapshot")), null);
     }
 
     private Readiness ready(CompletionStage<Void> ready) {
@@ -128,6 +132,7 @@ public final class RaftComponent implements Services {
     void deactivate() {
         readiness.unregister();
         if (node != null) {
+            backup.unregister();
             node.close();
         }
     }

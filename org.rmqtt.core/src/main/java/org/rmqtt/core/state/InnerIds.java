@@ -1,4 +1,4 @@
-package org.rmqtt.core.session;
+package org.rmqtt.core.state;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -42,7 +42,7 @@ public final class InnerIds {
     }
 
     /** The node of a feed's queue; -1 for any other client. */
-    static long nodeOfFeed(String clientId) {
+    public static long nodeOfFeed(String clientId) {
         Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;
         return parts != null && parts.matches() ? Long.parseLong(parts.group(1)) : -1;
     }

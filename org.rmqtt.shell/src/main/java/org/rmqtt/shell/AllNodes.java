@@ -1,0 +1,180 @@
+package org.rmqtt.shell;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.Dictionary;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
+import org.apache.felix.service.command.CommandSession;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.operation.Alarm;
+import org.rmqtt.api.operation.Alarms;
+
+/** The commands that each node carries out for itself; their tables are put together, with the node in the last column. */
+@Component(service = AllNodes.class, immediate = true)
+public final class AllNodes {
+    /** The variable of a session that is true while only this node is meant. */
+    static final String LOCAL = "rmqtt.local";
+
+    private static final String SUBJECT = "rmqtt-shell";
+    private static final long PATIENCE_SECONDS = 5;
+
+    private final BrokerRuntime runtime;
+    private final PluginRegistry plugins;
+    private final ConfigurationAdmin configurations;
+    private final AtomicReference<PeerNetwork> network = new AtomicReference<>();
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile Alarms alarms;
+
+    /** For the broker of this node. */
+    @Activate
+    public AllNodes(
+            @Reference BrokerRuntime runtime,
+            @Reference PluginRegistry plugins,
+            @Reference ConfigurationAdmin configurations) {
+        this.runtime = runtime;
+        this.plugins = plugins;
+        this.configurations = configurations;
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void setNetwork(PeerNetwork fresh) {
+        network.set(fresh);
+        fresh.answer(SUBJECT, question -> {
+            String[] words = new String(question.bytes(), StandardCharsets.UTF_8).split(" ", 2);
+            return Table.GSON.toJson(here(words[0], words[1])).getBytes(StandardCharsets.UTF_8);
+        });
+    }
+
+    void unsetNetwork(PeerNetwork gone) {
+        network.compareAndSet(gone, null);
+        gone.answer(SUBJECT, null);
+    }
+
+    /** The rows of this node, then those of the others. */
+    Table ask(CommandSession session, String what, String with) {
+        Table all = here(what, with);
+        PeerNetwork peers = network.get();
+        if (peers != null && all.hasHeads() && !Boolean.TRUE.equals(session.get(LOCAL))) {
+            List<CompletableFuture<Table>> answers = peers.peers().stream()
+                    .filter(node -> node != runtime.nodeId())
+                    .sorted()
+                    .map(node -> peers.ask(node, SUBJECT, (what + " " + with).getBytes(StandardCharsets.UTF_8))
+                            .toCompletableFuture()
+                            .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                            .handle((answer, failure) -> failure == null
+                                    ? Table.GSON.fromJson(new String(answer, StandardCharsets.UTF_8), Table.class)
+                                    : failed("node " + node + " does not answer")))
+                    .toList();
+            answers.forEach(answer -> all.add(answer.join()));
+        }
+        return all;
+    }
+
+    private static Table failed(String why) {
+        Table table = new Table();
+        table.troubles().add(why);
+        return table;
+    }
+
+    private Table here(String what, String with) {
+        try {
+            return switch (what) {
+                case "clients" -> clients(with);
+                case "plugins" -> plugins();
+                case "stats" -> figures(runtime.gauges());
+                case "metrics" -> figures(runtime.counters());
+                case "health" -> health();
+                case "level" -> level(with);
+                default -> failed("node " + runtime.nodeId() + " does not know " + what);
+            };
+        } catch (IOException | TimeoutException e) {
+            return failed("node " + runtime.nodeId() + ": " + e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return failed("node " + runtime.nodeId() + " stops");
+        }
+    }
+
+    private Table clients(String part) throws InterruptedException, TimeoutException {
+        Table table = new Table(
+                "client", "state", "address", "version", "user", "subscriptions", "queue", "inflight", "node");
+        Commands.await(runtime.clients(view -> view.client().clientId().contains(part), Commands.MAX_ROWS)).stream()
+                .sorted(Comparator.comparing(view -> view.client().clientId()))
+                .forEach(view -> table.row(
+                        view.client().clientId(),
+                        view.connected() ? "connected" : "away",
+                        view.client().connection().remoteText(),
+                        view.client().version().toString(),
+                        view.client().username(),
+                        view.subscriptions(),
+                        view.queueMessages(),
+                        view.inflightMessages(),
+                        runtime.nodeId()));
+        return table;
+    }
+
+    private Table plugins() {
+        Table table = new Table("plug-in", "state", "version", "detail", "node");
+        plugins.plugins()
+                .forEach(view -> table.row(view.name(), view.state(), view.version(), view.detail(), runtime.nodeId()));
+        return table;
+    }
+
+    private Table figures(Map<String, Long> figures) {
+        Table table = new Table("name", "value", "node");
+        figures.forEach((name, value) -> table.row(name, value, runtime.nodeId()));
+        return table;
+    }
+
+    private Table health() {
+        Table table = new Table("state", "detail", "node");
+        Alarms board = alarms;
+        List<Alarm> found = board == null ? List.of() : board.look();
+        found.forEach(alarm -> table.row(alarm.kind(), alarm.text(), runtime.nodeId()));
+        if (board == null) {
+            table.troubles()
+                    .add("node " + runtime.nodeId()
+                            + " cannot tell: rmqtt-http-api, which looks for alarms, does not run");
+        } else if (found.isEmpty()) {
+            table.row("ok", "", runtime.nodeId());
+        } else {
+            table.troubles().add("node " + runtime.nodeId() + " has alarms");
+        }
+        return table;
+    }
+
+    private Table level(String wanted) throws IOException {
+        Configuration configuration = configurations.getConfiguration(Commands.LOG_PID, "?");
+        Dictionary<String, Object> properties =
+                Objects.requireNonNullElse(configuration.getProperties(), new Hashtable<>());
+        if (!wanted.isEmpty()) {
+            properties.put("level", wanted);
+            configuration.update(properties);
+        }
+        Table table = new Table("level", "node");
+        table.row(Objects.requireNonNullElse(properties.get("level"), "info"), runtime.nodeId());
+        return table;
+    }
+}
