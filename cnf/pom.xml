@@ -82,6 +82,9 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.23.0</commons-codec.version>
     <opentelemetry.version>1.67.0</opentelemetry.version>
+    <uplot.version>1.6.30</uplot.version>
+    <paho-js.version>1.1.0</paho-js.version>
+    <openapi-generator.version>7.27.0</openapi-generator.version>
     <micrometer.version>1.15.12</micrometer.version>
     <!-- that of Micrometer -->
     <prometheus.version>1.3.10</prometheus.version>

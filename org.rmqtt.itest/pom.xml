@@ -37,6 +37,24 @@
   <build>
     <plugins>
       <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>openapi</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/openapi</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <artifactItems>
+                <item><groupId>org.openapitools</groupId><artifactId>openapi-generator-cli</artifactId><version>${openapi-generator.version}</version></item>
+                <item><groupId>jakarta.annotation</groupId><artifactId>jakarta.annotation-api</artifactId><version>2.1.1</version></item>
+              </artifactItems>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <!-- schedules of faults that .ci/soak runs -->

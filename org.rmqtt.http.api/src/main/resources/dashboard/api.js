@@ -2,44 +2,50 @@
 import { t } from "/dashboard/words.js";
 
 const KEY = "rmqtt.token";
+const SCOPES = ["read", "operate", "administer"];
 
 export const token = {
   get: () => sessionStorage.getItem(KEY) || "",
   set: (value) => sessionStorage.setItem(KEY, value),
 };
 
-export class ApiError extends Error {
-  constructor(status, message) {
-    super(message);
-    this.status = status;
-  }
-}
+// What /tokens/own has said.
+export const caller = {};
+export const may = (scope) => SCOPES.indexOf(caller.scope) >= SCOPES.indexOf(scope);
+
+const failure = (status, message) => Object.assign(new Error(message), { status });
 
 export async function call(method, path, body) {
+  if (/[^ -\xff]/.test(token.get())) throw failure(401, "no header can carry this token");
   const headers = {};
   if (token.get()) headers.Authorization = "Bearer " + token.get();
   if (body !== undefined) headers["Content-Type"] = "application/json";
-  const response = await fetch(location.origin + "/api/v1" + path, {
-    method,
-    headers,
-    body: body === undefined ? undefined : JSON.stringify(body),
+  // a trace is ended while its tab closes
+  const request = { method, headers, body: JSON.stringify(body), keepalive: method === "DELETE" };
+  const response = await fetch(location.origin + "/api/v1" + path, request).catch(() => {
+    throw failure(0, t("The node of this page does not answer."));
   });
-  const text = await response.text();
-  const json = (response.headers.get("Content-Type") || "").startsWith("application/json");
-  const answer = json ? JSON.parse(text) : text;
-  if (!response.ok) throw new ApiError(response.status, (answer && answer.error) || text || response.statusText);
+  const type = response.headers.get("Content-Type") || "";
+  const answer = await (type.includes("/json") ? response.json() : type.includes("/zip") ? response.blob() : response.text());
+  if (!response.ok) throw failure(response.status, answer.error || answer.descr || response.statusText);
   return answer;
 }
 
-export const get = (path, query = {}) => {
-  const parts = Object.entries(query)
-    .filter(([, value]) => value !== "" && value !== undefined && value !== null)
-    .map(([name, value]) => name + "=" + encodeURIComponent(value));
-  return call("GET", path + (parts.length ? "?" + parts.join("&") : ""));
-};
+export const filled = (values) => Object.fromEntries(Object.entries(values).filter(([, value]) => (value ?? "") !== ""));
+export const withQuery = (path, query = {}) => [path, String(new URLSearchParams(filled(query)))].filter(Boolean).join("?");
+export const get = (path, query) => call("GET", withQuery(path, query));
 
 // A change that each node makes; it fails if one of them has not.
 export async function everywhere(method, path, body) {
-  const failed = ((await call(method, path, body)).nodes || []).filter((row) => row.error);
-  if (failed.length) throw new Error(failed.map((row) => t("node") + " " + row.node_id + ": " + row.error).join("\n"));
+  const failed = (await call(method, path, body)).nodes.filter((row) => row.error);
+  if (failed.length) throw new Error(failed.map((row) => t("Node {0}", row.node_id) + ": " + row.error).join("\n"));
+}
+
+// A call for one node after the other, this one last: it may be what connects them.
+export async function inTurn(nodes, action) {
+  const failed = [];
+  for (const node of nodes.toSorted((a, b) => (a === caller.node_id) - (b === caller.node_id))) {
+    await action(node).catch((error) => failed.push(t("Node {0}", node) + ": " + error.message));
+  }
+  if (failed.length) throw new Error(failed.join("\n"));
 }

@@ -1,86 +1,132 @@
-// Chooses the page by the part behind # and draws it.
-import { token } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
-import { pages } from "/dashboard/pages.js";
-import { language, languages, t } from "/dashboard/words.js";
+// The frame: menu, health strip and signing in. It draws the page that stands behind #.
+// A page is a function from its query to its content; it may have `seconds` after which it is drawn anew, and `leave`.
+import { caller, get, may, token } from "/dashboard/api.js";
+import { el, fill } from "/dashboard/dom.js";
+import { button, field, form } from "/dashboard/forms.js";
+import { menu, pages } from "/dashboard/menu.js";
+import { strip } from "/dashboard/pages/alarms.js";
+import { badge, link } from "/dashboard/views.js";
+import { language, speak, t } from "/dashboard/words.js";
 
-const root = document.getElementById("rmqtt");
-const menu = Object.keys(pages).filter((name) => name !== "client");
+const STRIP_MILLIS = 5000;
 // inside the web console, which has a menu of its own
-const framed = location.search === "?frame";
+const isFramed = location.search === "?frame";
+const nav = el("nav", { "aria-label": "RMQTT", hidden: isFramed });
+const health = el("header");
+const title = el("h1", { tabindex: -1 });
+const trouble = el("div", { role: "alert" });
+const content = el("div", { class: "page" });
+const main = el("main", {}, title, trouble, content);
+let current = "";
 let timer = 0;
 let drawing = 0;
-// what the menu shows, and the page below it
-let menuOf = "";
-let pageOf = "";
+let isNewAddress = false;
+let isMenuOpen = false;
 
-function navigation(current) {
-  const choice = el(
-    "select",
-    {
-      "aria-label": t("language"),
-      onchange: () => {
-        language.set(choice.value);
-        show();
-      },
-    },
-    languages.map((each) => el("option", { value: each, selected: each === language.get() }, each === "zh" ? "中文" : "English")),
-  );
-  return el(
-    "nav",
-    { "aria-label": "RMQTT" },
-    el("h1", {}, "RMQTT"),
-    menu.map((name) => el("a", { href: "#" + name, "aria-current": name === current ? "page" : null }, t(name))),
-    el("a", { href: "/dashboard/api.html" }, t("try the API")),
-    choice,
+function drawMenu() {
+  const toggle = () => {
+    isMenuOpen = !isMenuOpen;
+    drawMenu();
+  };
+  const signOut = () => {
+    pages[current].draw.leave?.();
+    token.set("");
+    location.reload();
+  };
+  const entry = ([name, page]) => may(page.scope) && link(t(page.title), name, {}, { "aria-current": name === current && "page" });
+  const languages = Object.entries({ en: "English", zh: "中文" }).map(([value, name]) => el("option", { value, selected: value === language }, name));
+  fill(
+    nav,
+    el("button", { class: "skip", onclick: () => title.focus() }, t("Skip the menu")),
+    el("b", {}, "RMQTT"),
+    el("button", { class: "toggle", "aria-expanded": String(isMenuOpen), onclick: toggle }, t("Menu")),
+    el(
+      "div",
+      {},
+      menu.map((part) => el("div", { class: "part" }, Object.entries(part).map(entry))),
+      el("a", { href: "/dashboard/api.html" }, t("Try the API")),
+      el("select", { "aria-label": t("Language"), onchange: (event) => speak(event.target.value) }, languages),
+      Boolean(caller.name) && button("Sign out", signOut),
+    ),
   );
 }
 
-function signIn() {
-  const form = el(
-    "form",
-    {
-      class: "row",
-      onsubmit: (event) => {
-        event.preventDefault();
-        token.set(form.elements.token.value);
-        show();
-      },
-    },
-    el("input", { type: "password", name: "token", autocomplete: "current-password", "aria-label": t("token") }),
-    el("button", { class: "main" }, t("sign in")),
-  );
-  return el("section", {}, el("p", {}, t("the token of the HTTP API")), form);
+async function identify() {
+  Object.assign(caller, await get("/tokens/own"));
+  drawHealth();
+}
+
+const signIn = () =>
+  form("Sign in", field("token", "The token of the HTTP API", { type: "password", autocomplete: "current-password" }), (entered) => {
+    token.set(entered.token.trim());
+    return identify().catch((error) => {
+      throw error.status === 401 ? new Error(t("This token is wrong, or it has ended.")) : error;
+    });
+  });
+
+async function drawHealth() {
+  fill(health, caller.scope && (await strip().catch((error) => badge("bad", error.message))));
+}
+
+function turnTo(name) {
+  pages[current]?.draw.leave?.();
+  fill(content);
+  fill(trouble);
+  fill(title, t(pages[name].title));
+  document.title = title.textContent + " · RMQTT";
+  main.removeAttribute("id");
+  if (current) title.focus();
+  current = name;
+  window.scrollTo(0, 0);
 }
 
 async function show() {
   clearTimeout(timer);
   const mine = ++drawing;
-  const [name, rest] = location.hash.slice(1).split("?", 2);
-  const page = pages[name] ? name : "overview";
-  document.documentElement.lang = language.get();
-  let content;
+  const [asked, query] = location.hash.slice(1).split("?", 2);
+  const name = Object.hasOwn(pages, asked) ? asked : "overview";
+  if (name !== current) turnTo(name);
+  const { draw } = pages[name];
   try {
-    content = await pages[page](show, new URLSearchParams(rest || ""));
-    if (pages[page].seconds) timer = setTimeout(show, pages[page].seconds * 1000);
+    if (!caller.scope) await identify();
+    drawMenu();
+    const fresh = await draw(Object.fromEntries(new URLSearchParams(query)));
+    if (mine !== drawing) return;
+    fill(content, fresh);
+    // the fields follow the address, also on the way back
+    if (isNewAddress) content.querySelector("form[role=search]:not(:focus-within)")?.reset();
+    isNewAddress = false;
+    fill(trouble);
+    main.id = "page-" + name;
   } catch (error) {
-    content = error.status === 401 ? signIn() : el("p", { class: "bad", role: "alert" }, error.message);
+    if (mine !== drawing) return;
+    if (error.status === 401) {
+      caller.scope = caller.name = null;
+      drawMenu();
+      drawHealth();
+      return fill(content, signIn());
+    }
+    fill(trouble, el("p", { class: "notice bad" }, error.message));
   }
-  if (mine !== drawing) return;
-  place(page, el("main", { id: "page-" + page }, el("h2", {}, t(page)), content));
+  if (draw.seconds) timer = setTimeout(show, draw.seconds * 1000);
 }
 
-// The menu stays while it says the same; a page that is drawn anew keeps the focus where it was.
-function place(page, main) {
-  const focusable = () => [...root.querySelectorAll("main :is(a, button, input, select, textarea, summary)")];
-  const focused = page === pageOf ? focusable().indexOf(document.activeElement) : -1;
-  const says = page + " " + language.get();
-  if (says === menuOf) root.querySelector("main").replaceWith(main);
-  else root.replaceChildren(...(framed ? [main] : [navigation(page), main]));
-  menuOf = says;
-  pageOf = page;
-  if (focused >= 0) focusable()[focused]?.focus({ preventScroll: true });
+// The console has no colours by preference: these pages take the brightness of its text, and the height that it leaves.
+function fitIntoConsole() {
+  const [red, green, blue] = getComputedStyle(frameElement).color.match(/\d+/g).map(Number);
+  document.documentElement.style.colorScheme = red + green + blue > 3 * 128 ? "dark" : "light";
+  frameElement.style.height = `max(20rem, 100vh - ${Math.ceil(frameElement.getBoundingClientRect().top + parent.scrollY) + 30}px)`;
 }
 
-window.addEventListener("hashchange", show);
+document.documentElement.lang = language;
+document.getElementById("rmqtt").append(nav, el("div", { class: "beside" }, health, main));
+if (isFramed && frameElement) fitIntoConsole();
+window.addEventListener("hashchange", () => {
+  isMenuOpen = false;
+  isNewAddress = true;
+  show();
+});
+window.addEventListener("refresh", show);
+window.addEventListener("pagehide", () => pages[current].draw.leave?.());
+setInterval(drawHealth, STRIP_MILLIS);
 show();

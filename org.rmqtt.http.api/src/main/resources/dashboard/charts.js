@@ -1,31 +1,77 @@
-// A line of the last samples.
-import { el } from "/dashboard/dom.js";
+// Charts by uPlot, with a line for each node.
+import { el, island } from "/dashboard/dom.js";
+import { number, time } from "/dashboard/format.js";
+import { t } from "/dashboard/words.js";
 
-const SVG = "http://www.w3.org/2000/svg";
+const HEIGHT = 170;
+const COLOURS = ["#2f7fe0", "#d9730d", "#1fa37a", "#b05cd6", "#d6456b", "#8a8f2a"];
+const plots = new Map();
 
-export function chart(title, points, unit = "") {
-  const svg = document.createElementNS(SVG, "svg");
-  svg.setAttribute("viewBox", "0 0 100 40");
-  svg.setAttribute("preserveAspectRatio", "none");
-  svg.setAttribute("role", "img");
-  svg.setAttribute("aria-label", title);
-  const top = Math.max(1, ...points);
-  const line = document.createElementNS(SVG, "polyline");
-  line.setAttribute(
-    "points",
-    points.map((value, i) => (points.length < 2 ? 0 : (i * 100) / (points.length - 1)) + "," + (38 - (36 * value) / top)).join(" "),
-  );
-  svg.append(line);
-  const last = points.length ? points[points.length - 1] : 0;
-  return el("div", { class: "card" }, el("span", {}, title), el("b", {}, Math.round(last * 10) / 10 + unit), svg);
+const sizes = new ResizeObserver((entries) => {
+  for (const { target } of entries) {
+    if (target.isConnected) plots.get(target).setSize({ width: target.clientWidth, height: HEIGHT });
+    else {
+      sizes.unobserve(target);
+      plots.get(target).destroy();
+      plots.delete(target);
+    }
+  }
+});
+
+// What a counter grows by each second; nothing where it began anew.
+export const rate = (count) => (sample, before) =>
+  before && count(sample) >= count(before) ? ((count(sample) - count(before)) * 1000) / (sample.ts - before.ts) : null;
+
+// The samples of all nodes on the same steps of time. Where a node has had none for longer than usual, its line has a gap.
+function columns(history, nodes, step, value) {
+  const first = Math.floor(history.from / 1000 / step);
+  const times = Array.from({ length: Math.floor(history.to / 1000 / step) - first + 1 }, (none, i) => (first + i) * step);
+  const line = (samples = []) => {
+    const values = times.map(() => undefined);
+    samples.forEach((sample, i) => {
+      const place = Math.floor(sample.ts / 1000 / step) - first;
+      if (place in values) values[place] = value(sample, samples[i - 1]);
+      const usual = i > 1 ? Math.max(samples[i - 1].ts - samples[i - 2].ts, step * 1000) : Infinity;
+      if (sample.ts - samples[i - 1]?.ts > 3 * usual) values[place - 1] = null;
+    });
+    return values;
+  };
+  return [times, ...nodes.map((node) => line(history.nodes[node].data))];
 }
 
-// The growth of a counter for each second, from samples of it.
-export function rates(samples, name) {
-  const points = [];
-  for (let i = 1; i < samples.length; i++) {
-    const seconds = (samples[i].ts - samples[i - 1].ts) / 1000;
-    points.push(seconds > 0 ? Math.max(0, (samples[i][name] - samples[i - 1][name]) / seconds) : 0);
-  }
-  return points;
+const latest = (values) => values.findLast((value) => value != null);
+
+function options(box, nodes, format) {
+  const axis = { stroke: () => getComputedStyle(box).color, grid: { stroke: "#8884", width: 1 }, ticks: { show: false } };
+  const text = (value) => (value == null ? "-" : format(value));
+  return {
+    width: box.clientWidth,
+    height: HEIGHT,
+    cursor: { y: false, drag: { x: false }, sync: { key: "all" } },
+    scales: { y: { range: (plot, least, most) => [0, most * 1.1 || 1] } },
+    axes: [
+      { ...axis, size: 28, space: 70, values: (plot, ticks) => ticks.map((tick) => time(tick * 1000).slice(11, 16)) },
+      { ...axis, size: 68, values: (plot, ticks) => ticks.map(text) },
+    ],
+    series: [
+      { label: t("Time"), value: (plot, at) => (at ? time(at * 1000).slice(11) : t("now")) },
+      ...nodes.map((node, i) => ({
+        label: t("Node {0}", node),
+        stroke: COLOURS[i % COLOURS.length],
+        width: 2,
+        value: (plot, value, line, place) => text(place == null ? latest(plot.data?.[line] ?? []) : value),
+      })),
+    ],
+  };
+}
+
+export function chart(title, history, step, value, format = number) {
+  const nodes = Object.keys(history.nodes);
+  const data = columns(history, nodes, step, value);
+  const draw = (box) => {
+    if (plots.has(box)) return plots.get(box).setData(data);
+    plots.set(box, new uPlot(options(box, nodes, format), data, box));
+    sizes.observe(box);
+  };
+  return el("figure", { class: "card" }, el("figcaption", {}, t(title)), island("div", { class: "soft", "data-key": nodes.join() }, draw));
 }

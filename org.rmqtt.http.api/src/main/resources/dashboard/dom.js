@@ -1,69 +1,58 @@
 // Elements without a framework. Text is always text, never markup.
-import { t } from "/dashboard/words.js";
+const HANDLERS = ["onclick", "onsubmit", "onchange"];
 
 export function el(tag, attributes = {}, ...children) {
   const node = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) {
-    if (name.startsWith("on")) node.addEventListener(name.slice(2), value);
-    else if (value === true) node.setAttribute(name, "");
-    else if (value !== false && value !== null && value !== undefined) node.setAttribute(name, value);
+    if (HANDLERS.includes(name)) node[name] = value;
+    else if (value !== false && value != null) node.setAttribute(name, value === true ? "" : value);
   }
-  node.append(...children.flat().filter((child) => child !== null && child !== undefined).map((child) => (child instanceof Node ? child : String(child))));
+  node.append(...children.flat(Infinity).filter((child) => child != null && child !== false));
   return node;
 }
 
-export function table(heads, rows, empty = t("nothing")) {
-  if (!rows.length) return el("p", { class: "soft" }, empty);
-  return el(
-    "div",
-    { class: "scroll" },
-    el(
-      "table",
-      {},
-      el("thead", {}, el("tr", {}, heads.map((head) => el("th", { scope: "col" }, t(head))))),
-      el("tbody", {}, rows.map((row) => el("tr", {}, row.map((cell) => el("td", {}, cell ?? "-"))))),
-    ),
-  );
-}
+// An element whose content is not the page's, but its own or a library's. It is drawn by a function, each time that the page is.
+export const island = (tag, attributes, draw = () => {}) => Object.assign(el(tag, { ...attributes, "data-island": true }), { draw });
 
-export const button = (word, action, kind = "") =>
-  el("button", { type: "button", class: kind, onclick: action }, t(word));
+const keyOf = (node) => node.nodeName + " " + (node.dataset?.key ?? "");
 
-// Asks before something is changed; resolves to what was entered, or null.
-export function ask(question, fields = []) {
-  return new Promise((resolve) => {
-    const inputs = fields.map(([name, value, tag]) => {
-      const input = el(tag || "input", { name, "aria-label": t(name), value: tag ? null : value });
-      if (tag) input.value = value;
-      return el("label", {}, t(name), el("br"), input, el("br"));
-    });
-    const dialog = el(
-      "dialog",
-      { "aria-label": question },
-      el(
-        "form",
-        { method: "dialog" },
-        el("p", {}, question),
-        inputs,
-        el("menu", {}, el("button", { value: "no" }, t("cancel")), el("button", { value: "yes", class: "main" }, t("ok"))),
-      ),
-    );
-    dialog.addEventListener("close", () => {
-      const entered = Object.fromEntries(fields.map(([name]) => [name, dialog.querySelector("[name='" + name + "']").value]));
-      dialog.remove();
-      resolve(dialog.returnValue === "yes" ? entered : null);
-    });
-    document.body.append(dialog);
-    dialog.showModal();
-  });
-}
-
-// Changes something, says so if that fails, and draws the page again.
-export async function change(action, again) {
-  try {
-    await action();
-  } catch (error) {
-    await ask(error.message);
+// Makes an element look like a fresh one and touches only what differs, so that focus, selection, scrolling and what was typed stay.
+function morph(old, fresh) {
+  if (old.nodeType === Node.TEXT_NODE) {
+    if (old.data !== fresh.data) old.data = fresh.data;
+    return;
   }
-  again();
+  for (const name of new Set([...old.getAttributeNames(), ...fresh.getAttributeNames()])) {
+    if (name === "open" || old.getAttribute(name) === fresh.getAttribute(name)) continue;
+    if (fresh.hasAttribute(name)) old.setAttribute(name, fresh.getAttribute(name));
+    else old.removeAttribute(name);
+  }
+  for (const name of [...HANDLERS, "draw"]) old[name] = fresh[name];
+  if (!fresh.draw) morphChildren(old, fresh);
+}
+
+function morphChildren(old, fresh) {
+  const spare = Map.groupBy(old.childNodes, keyOf);
+  const pairs = [...fresh.childNodes].map((child) => [spare.get(keyOf(child))?.shift(), child]);
+  [...spare.values()].flat().forEach((child) => child.remove());
+  let next = old.firstChild;
+  for (const [kept, child] of pairs) {
+    if (kept) morph(kept, child);
+    if (kept === next) next = next.nextSibling;
+    else old.insertBefore(kept ?? child, next);
+  }
+}
+
+export function fill(node, ...children) {
+  morphChildren(node, el("div", {}, children));
+  node.querySelectorAll("[data-island]").forEach((each) => each.draw(each));
+}
+
+// Has the page drawn anew.
+export const refresh = () => void window.dispatchEvent(new Event("refresh"));
+
+export function download(name, blob) {
+  const href = URL.createObjectURL(blob);
+  el("a", { href, download: name }).click();
+  URL.revokeObjectURL(href);
 }

@@ -1,6 +1,6 @@
 // A form for each endpoint of openapi.json.
 import { call } from "/dashboard/api.js";
-import { el } from "/dashboard/dom.js";
+import { download, el } from "/dashboard/dom.js";
 
 const main = document.getElementById("endpoints");
 const description = await (await fetch(location.origin + "/dashboard/openapi.json")).json();
@@ -20,7 +20,8 @@ function form(path, method, operation) {
     });
     try {
       const answer = await call(method.toUpperCase(), filled + (query.length ? "?" + query.join("&") : ""), body ? JSON.parse(body.value) : undefined);
-      out.textContent = typeof answer === "string" ? answer : JSON.stringify(answer, null, 2);
+      if (answer instanceof Blob) download(operation.operationId + ".zip", answer);
+      else out.textContent = typeof answer === "string" ? answer : JSON.stringify(answer, null, 2);
     } catch (error) {
       out.textContent = (error.status || "") + " " + error.message;
     }

@@ -35,10 +35,13 @@ public final class DashboardPages {
 
     static {
         PAGES.put("overview", "Overview");
+        PAGES.put("alarms", "Alarms");
         PAGES.put("clients", "Clients");
         PAGES.put("subscriptions", "Subscriptions and routes");
-        PAGES.put("topics", "Topic tree");
+        PAGES.put("topics", "Topics");
         PAGES.put("retained", "Retained messages");
+        PAGES.put("trace", "Trace");
+        PAGES.put("bridges", "Bridges");
         PAGES.put("cluster", "Cluster");
         PAGES.put("plugins", "Plug-ins");
         PAGES.put("listeners", "Listeners");
@@ -82,7 +85,7 @@ public final class DashboardPages {
                     .println(
                             runs
                                     ? "<iframe title=\"RMQTT\" src=\"/dashboard/?frame#" + page
-                                            + "\" style=\"width:100%;height:75vh;border:0\"></iframe>"
+                                            + "\" style=\"display:block;clear:both;width:100%;height:75vh;border:0\"></iframe>"
                                     : "<p>These pages are those of the plug-in " + PLUGIN + ", which does not run."
                                             + " Name it in plugins.default_startups, or start it under OSGi, Bundles.</p>");
         }

@@ -125,7 +125,7 @@ final class AccessActions {
     }
 
     /** Without an address it has one that RFC 5737 keeps for examples. */
-    private static ClientInfo supposed(Body body) {
+    static ClientInfo supposed(Body body) {
         InetSocketAddress address = new InetSocketAddress(
                 checked(() -> Network.parse(body.word("ipaddr", "192.0.2.1"))).address(), 0);
         return new ClientInfo(

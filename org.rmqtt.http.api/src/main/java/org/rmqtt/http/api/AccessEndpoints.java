@@ -44,7 +44,6 @@ final class AccessEndpoints {
                 "set_user",
                 "Adds a user on all nodes, or gives it a new password",
                 List.of(),
-                USER,
                 this::setUser));
         all.add(new Endpoint(
                 "DELETE",
@@ -61,20 +60,13 @@ final class AccessEndpoints {
                 List.of(),
                 request -> Endpoints.json(fleet.ask(fleet.self(), "plugin.config", ofAcl()))));
         all.add(new Endpoint(
-                "PUT",
-                "/acl",
-                "set_acl",
-                "Replaces the rules of rmqtt-acl on all nodes",
-                List.of(),
-                RULES,
-                this::setRules));
+                "PUT", "/acl", "set_acl", "Replaces the rules of rmqtt-acl on all nodes", List.of(), this::setRules));
         all.add(new Endpoint(
                 "POST",
                 "/acl/check",
                 "check_acl",
                 "Whether a client may publish or subscribe, and why",
                 List.of(),
-                CHECK,
                 this::check));
         all.add(new Endpoint(
                 "GET",
@@ -89,7 +81,6 @@ final class AccessEndpoints {
                 "add_ban",
                 "Bans a client id, a user name, an address or a network",
                 List.of(),
-                BAN,
                 this::ban));
         all.add(new Endpoint("DELETE", "/bans", "lift_ban", "Lifts a ban", List.of("kind", "value"), this::lift));
     }

@@ -3,10 +3,12 @@ package org.rmqtt.http.api;
 import jakarta.servlet.http.HttpServletRequest;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.util.Optional;
 import java.util.Set;
 
-/** Who may ask: who has the token, or without one who is on this machine. */
+/** Who may ask: who has a token, or without one who is on this machine. */
 final class Admission {
+    private static final String BEARER = "Bearer ";
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
     private Admission() {}
@@ -16,12 +18,14 @@ final class Admission {
      *
      * @throws ApiException with status 401 or 403 if it may not
      */
-    static void check(HttpServletRequest request, ApiSettings now) throws IOException {
-        if (now.hasToken()) {
-            if (!now.accepts(request.getHeader("Authorization"))) {
-                throw new ApiException(401, "the header Authorization: Bearer <http_bearer_token> is missing or wrong");
-            }
-            return;
+    static Caller check(HttpServletRequest request, Tokens tokens) throws IOException {
+        if (tokens.areRequired()) {
+            return Optional.ofNullable(request.getHeader("Authorization"))
+                    .filter(header -> header.startsWith(BEARER))
+                    .flatMap(header ->
+                            tokens.caller(header.substring(BEARER.length()).strip()))
+                    .orElseThrow(() -> new ApiException(
+                            401, "the header Authorization: Bearer <http_bearer_token> is missing or wrong"));
         }
         if (!InetAddress.getByName(request.getLocalAddr()).isLoopbackAddress()) {
             throw new ApiException(403, "without http_bearer_token the API answers on the loopback address only");
@@ -32,5 +36,6 @@ final class Admission {
             throw new ApiException(
                     403, "the header Host names " + Audit.printable(host) + ", which is not this machine");
         }
+        return new Caller("", Scope.ADMINISTER);
     }
 }

@@ -33,13 +33,16 @@ final class ApiServlet extends HttpServlet {
     private static final int DRAIN_STEP = 8192;
     private static final long MAX_DRAINED = 16L * 1024 * 1024;
     /** They say yes or no to anybody, and nothing else. */
-    private static final Set<String> PROBES = Set.of(ROOT + "/health/live", ROOT + "/health/ready");
+    static final Set<String> PROBES = Set.of(ROOT + "/health/live", ROOT + "/health/ready");
 
     private final transient List<Endpoint> endpoints;
     private final transient Supplier<ApiSettings> settings;
-    private final transient Audit audit = new Audit();
+    private final transient Audit audit;
+    private final transient Tokens tokens;
 
-    ApiServlet(List<Endpoint> endpoints, Supplier<ApiSettings> settings) {
+    ApiServlet(List<Endpoint> endpoints, Supplier<ApiSettings> settings, Tokens tokens, Audit audit) {
+        this.tokens = tokens;
+        this.audit = audit;
         this.endpoints = endpoints.stream()
                 .sorted(Comparator.comparingInt(Endpoint::exactness).reversed())
                 .toList();
@@ -51,17 +54,24 @@ final class ApiServlet extends HttpServlet {
         ApiSettings now = settings.get();
         Reply reply;
         Request asked = null;
+        Caller caller = null;
+        Scope needed = Scope.READ;
         try {
             if (!PROBES.contains(request.getRequestURI())) {
-                Admission.check(request, now);
+                caller = Admission.check(request, tokens);
             }
             Endpoint endpoint = find(request);
+            needed = Contract.of(endpoint).scope();
+            if (caller != null) {
+                caller.require(needed);
+            }
             asked = new Request(
                     endpoint.match(segments(request)),
                     query(endpoint, request),
                     body(request, now),
                     accepted(request),
-                    now.maxRows());
+                    now.maxRows(),
+                    caller);
             reply = answer(endpoint, asked);
         } catch (ApiException e) {
             reply = error(e.status(), e.getMessage());
@@ -69,12 +79,28 @@ final class ApiServlet extends HttpServlet {
             LOG.warn("{} failed", Audit.line(request), e);
             reply = error(500, Fleet.reason(e));
         }
-        audit.tell(request, asked == null ? null : asked.body(), reply.status());
+        audit.tell(request, asked, needed, reply.status());
         if (now.requestLog()) {
             LOG.info("{}: {}", Audit.line(request), reply.status());
         }
         drain(request, response);
-        write(reply, response);
+        if (reply.download() == null) {
+            write(reply, response);
+        } else {
+            download(reply, response);
+        }
+    }
+
+    private static void download(Reply reply, HttpServletResponse response) throws IOException {
+        response.setContentType(reply.type());
+        response.setHeader("Cache-Control", "no-store");
+        response.setHeader("Content-Disposition", "attachment; filename=" + reply.text());
+        try {
+            reply.download().writeTo(response.getOutputStream());
+        } catch (ApiException e) {
+            response.reset();
+            write(error(e.status(), e.getMessage()), response);
+        }
     }
 
     /** A connection that is closed with a body unread may take the answer along, so what was not wanted is read too. */

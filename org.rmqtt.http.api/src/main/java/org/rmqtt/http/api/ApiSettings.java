@@ -2,8 +2,6 @@ package org.rmqtt.http.api;
 
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Map;
 import org.rmqtt.api.config.ConfigValues;
@@ -28,7 +26,6 @@ record ApiSettings(
         Duration sampleInterval,
         Duration retention,
         long expirySeconds) {
-    private static final String BEARER = "Bearer ";
 
     /**
      * Checks the values.
@@ -46,19 +43,5 @@ record ApiSettings(
                 parseDuration(config.metrics__sample__interval()),
                 parseDuration(config.history__retention()),
                 expirySeconds == 0 ? -1 : expirySeconds);
-    }
-
-    boolean hasToken() {
-        return !token.isEmpty();
-    }
-
-    /** Whether a header shows the token; takes as long for a wrong one. */
-    boolean accepts(String authorization) {
-        if (authorization == null || !authorization.startsWith(BEARER)) {
-            return false;
-        }
-        return MessageDigest.isEqual(
-                token.getBytes(StandardCharsets.UTF_8),
-                authorization.substring(BEARER.length()).strip().getBytes(StandardCharsets.UTF_8));
     }
 }

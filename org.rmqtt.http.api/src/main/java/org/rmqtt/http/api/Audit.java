@@ -28,24 +28,54 @@ final class Audit {
             "username",
             "kind",
             "value",
-            "duration");
+            "duration",
+            "name",
+            "scope",
+            "ipaddr");
     private static final int MAX_CHARS = 300;
     private static final long REFUSALS_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final AtomicLong nextRefusal = new AtomicLong(System.nanoTime());
     private final AtomicLong untold = new AtomicLong();
+    private final long node;
+    private final RecentRows kept;
+
+    Audit(long node, RecentRows kept) {
+        this.node = node;
+        this.kept = kept;
+    }
 
     /**
      * Tells of a call that would change something; of those that may not, once a second.
      *
      * @param body what was sent, if it was read, or null
      */
-    void tell(HttpServletRequest request, JsonObject body, int status) {
+    void tell(HttpServletRequest request, Request asked, Scope needed, int status) {
         if (HARMLESS.contains(request.getMethod())) {
             return;
         }
         if (status != 401 && status != 403) {
-            LOG.info("{}: {}{}", line(request), status, about(body));
+            String about = asked == null ? "" : about(asked.body());
+            String token = asked == null ? "" : asked.caller().name();
+            LOG.info("{}: {}{}{}", line(request), status, about, token.isEmpty() ? "" : " by " + token);
+            // who may change nothing must not push out what others have changed
+            if (needed != Scope.READ && asked != null) {
+                kept.add(Json.of(
+                        "ts",
+                        System.currentTimeMillis(),
+                        "node_id",
+                        node,
+                        "token",
+                        token,
+                        "address",
+                        request.getRemoteAddr(),
+                        "request",
+                        what(request),
+                        "about",
+                        about.strip(),
+                        "status",
+                        status));
+            }
             return;
         }
         long now = System.nanoTime();
@@ -63,19 +93,19 @@ final class Audit {
 
     /** A request in one line. */
     static String line(HttpServletRequest request) {
+        return what(request) + " from " + request.getRemoteAddr();
+    }
+
+    private static String what(HttpServletRequest request) {
         String query = request.getQueryString();
-        return request.getMethod()
-                + " "
-                + printable(request.getRequestURI() + (query == null ? "" : "?" + query))
-                + " from "
-                + request.getRemoteAddr();
+        return request.getMethod() + " " + printable(request.getRequestURI() + (query == null ? "" : "?" + query));
     }
 
     static String printable(String text) {
         return cut(text.replaceAll("\\p{Cntrl}", "?"));
     }
 
-    private static String cut(String text) {
+    static String cut(String text) {
         return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
     }
 

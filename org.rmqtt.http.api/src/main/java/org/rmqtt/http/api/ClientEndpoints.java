@@ -205,7 +205,7 @@ final class ClientEndpoints {
     }
 
     /** The group of a shared subscription, or null. */
-    private static String group(RouteView route) {
+    static String group(RouteView route) {
         String[] parts = route.text().split("/", 3);
         return parts.length == 3 && parts[0].equals("$share") ? parts[1] : null;
     }

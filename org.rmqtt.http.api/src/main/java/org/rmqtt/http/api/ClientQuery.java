@@ -111,7 +111,7 @@ final class ClientQuery {
         }
     }
 
-    private static String address(ClientView view) {
+    static String address(ClientView view) {
         InetSocketAddress remote = view.client().connection().remote();
         return remote.getAddress() == null
                 ? remote.getHostString()

@@ -34,7 +34,6 @@ final class ClusterEndpoints {
                 "set_leader",
                 "Which node is to lead the log; 0: any",
                 List.of(),
-                List.of("node_id"),
                 this::lead));
         all.add(new Endpoint(
                 "PUT",
@@ -42,14 +41,12 @@ final class ClusterEndpoints {
                 "set_cluster_node",
                 "Lists a node on all others, so that it may join; or gives it other addresses",
                 List.of(),
-                List.of("grpc_addr", "raft_addr"),
                 this::list));
         all.add(new Endpoint(
                 "DELETE",
                 "/cluster/nodes/{id}",
                 "remove_cluster_node",
                 "Removes a node that does not run any more",
-                List.of(),
                 List.of(),
                 this::remove));
         all.add(new Endpoint(
@@ -58,14 +55,12 @@ final class ClusterEndpoints {
                 "give_up_nodes",
                 "Ends the sessions that only these nodes have, which never come back",
                 List.of(),
-                List.of("nodes"),
                 this::giveUp));
         all.add(new Endpoint(
                 "PUT",
                 "/nodes/{id}/drain",
                 "drain_node",
                 "Lets a node hand its sessions over and end",
-                List.of(),
                 List.of(),
                 request -> Endpoints.json(fleet.ask(request.node(), "drain"))));
     }

@@ -20,7 +20,7 @@ final class DashboardServlet extends HttpServlet {
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
-    private static final Pattern NAME = Pattern.compile("[a-z]+\\.(html|css|js)");
+    private static final Pattern NAME = Pattern.compile("(?:lib/|pages/)?[A-Za-z][A-Za-z.-]*\\.(html|css|js)");
 
     private final transient List<Endpoint> endpoints;
 
@@ -37,7 +37,8 @@ final class DashboardServlet extends HttpServlet {
         }
         response.setHeader("X-Content-Type-Options", "nosniff");
         response.setHeader("Cache-Control", "no-cache");
-        response.setHeader("Content-Security-Policy", "default-src 'self'; frame-ancestors 'self'");
+        response.setHeader(
+                "Content-Security-Policy", "default-src 'self'; connect-src 'self' ws: wss:; frame-ancestors 'self'");
         response.setCharacterEncoding("UTF-8");
         String file = path.substring("/dashboard/".length());
         if (file.equals("openapi.json")) {

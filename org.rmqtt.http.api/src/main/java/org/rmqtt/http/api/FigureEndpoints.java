@@ -46,7 +46,7 @@ final class FigureEndpoints {
             all.add(get("/" + kind + "/{id}", "get_node_" + kind, "The " + kind + " of a node", request -> fleet.ask(
                             request.node(), kind)
                     .thenApply(answer -> Reply.json(row(kind, request.node(), answer)))));
-            String[] query = {"minutes", "hours", "days", "limit", "merge_window"};
+            String[] query = {"minutes", "hours", "days", "limit", "merge_window", "names"};
             all.add(get(
                     "/" + kind + "/history",
                     "get_" + kind + "_history",
@@ -131,6 +131,9 @@ final class FigureEndpoints {
                 + 24 * 60 * request.number("days", 0, 0, MAX_MINUTES / (24 * 60));
         JsonObject with = new JsonObject();
         with.addProperty("kind", kind);
+        if (request.text("names") != null) {
+            with.addProperty("names", request.text("names"));
+        }
         with.addProperty("since", System.currentTimeMillis() - (minutes == 0 ? 5 : minutes) * 60_000);
         with.addProperty("limit", request.limit(HISTORY_ROWS));
         with.addProperty("window", request.number("merge_window", 0, 0, MAX_MINUTES * 60));

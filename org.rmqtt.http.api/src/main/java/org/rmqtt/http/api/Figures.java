@@ -12,7 +12,8 @@ import org.rmqtt.api.plugin.PluginFigures;
 /** The figures of this node, of its plug-ins and of its virtual machine. Any thread. */
 final class Figures {
     /** What is the same on all nodes, so that a sum takes the highest and does not add. */
-    private static final Set<String> REPLICATED = Set.of("topics", "routes", "retaineds", "cluster.copies");
+    private static final Set<String> REPLICATED =
+            Set.of("topics", "routes", "retaineds", "cluster.copies", "cluster.copies.one");
 
     private final BrokerRuntime runtime;
     private final Supplier<List<PluginFigures>> plugins;
@@ -46,7 +47,8 @@ final class Figures {
     static void merge(Map<String, Long> sum, Map<String, Long> one) {
         one.forEach((name, value) -> {
             int dot = name.lastIndexOf('.');
-            boolean same = dot > 0 && REPLICATED.contains(name.substring(0, dot)) || value < 0;
+            boolean same =
+                    dot > 0 && REPLICATED.contains(name.substring(0, dot)) || name.equals("cluster.nodes") || value < 0;
             sum.merge(name, value, same ? Math::max : Long::sum);
         });
     }

@@ -11,10 +11,12 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.slf4j.Logger;
@@ -34,7 +36,11 @@ final class Fleet {
     private final long self;
     private final BiFunction<String, JsonObject, CompletionStage<JsonElement>> local;
     private final Internals internals;
+    private final Map<String, Action> actions = new ConcurrentHashMap<>();
     private volatile PeerNetwork network;
+
+    /** What one node does when it is asked. */
+    interface Action extends Function<JsonObject, CompletionStage<? extends JsonElement>> {}
 
     /**
      * A fleet of one until there is a network.
@@ -81,10 +87,33 @@ final class Fleet {
         return self;
     }
 
+    /** Lets this node answer a question. */
+    void offer(String what, Action action) {
+        actions.put(what, action);
+    }
+
+    /** The same for an answer that is made on the thread that asks, which is one of the HTTP server or the network. */
+    void offerAtOnce(String what, Function<JsonObject, JsonElement> action) {
+        offer(what, with -> CompletableFuture.completedFuture(action.apply(with)));
+    }
+
+    private CompletionStage<JsonElement> here(String what, JsonObject with) {
+        Action action = actions.get(what);
+        return action == null
+                ? local.apply(what, with)
+                : CompletableFuture.completedFuture(with)
+                        .thenCompose(asked -> action.apply(asked).thenApply(JsonElement.class::cast));
+    }
+
+    /** Asks all nodes for an object with lists and numbers. */
+    CompletionStage<Gathered> gather(String what, JsonObject with) {
+        return askAll(what, with).thenApply(Gathered::new);
+    }
+
     /** Asks one node; fails with what is to be said if it does not answer. */
     CompletionStage<JsonElement> ask(long node, String what, JsonObject with) {
         if (node == self) {
-            return local.apply(what, with);
+            return here(what, with);
         }
         PeerNetwork current = network;
         if (current == null || !current.peers().contains(node)) {
@@ -169,7 +198,7 @@ final class Fleet {
 
     private JsonElement answer(String what, JsonObject with)
             throws InterruptedException, ExecutionException, TimeoutException {
-        CompletableFuture<JsonElement> done = local.apply(what, with).toCompletableFuture();
+        CompletableFuture<JsonElement> done = here(what, with).toCompletableFuture();
         if (what.equals("plugin.unload")
                 && List.of(ClusterEndpoints.PLUGIN, Broadcast.PLUGIN)
                         .contains(with.get("plugin").getAsString())) {

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.apache.felix.hc.api.FormattingResultLog;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
@@ -43,8 +42,7 @@ final class HealthChecks implements AutoCloseable {
     private final List<ServiceRegistration<?>> services = new ArrayList<>();
 
     /** Opens them. */
-    HealthChecks(
-            BundleContext context, ConfigurationAdmin configurations, Health health, Supplier<ApiSettings> settings) {
+    HealthChecks(BundleContext context, ConfigurationAdmin configurations, Health health, Tokens tokens) {
         this.context = context;
         this.configurations = configurations;
         for (String subject : Health.subjects()) {
@@ -57,7 +55,7 @@ final class HealthChecks implements AutoCloseable {
         Dictionary<String, Object> properties = new Hashtable<>();
         properties.put("osgi.http.whiteboard.context.name", CONTEXT);
         properties.put("osgi.http.whiteboard.context.path", "/");
-        services.add(context.registerService(ServletContextHelper.class, new Door(settings), properties));
+        services.add(context.registerService(ServletContextHelper.class, new Door(tokens), properties));
         try {
             configuration().update(servlet());
             core().start(Bundle.START_TRANSIENT);
@@ -122,16 +120,16 @@ final class HealthChecks implements AutoCloseable {
 
     /** Lets in whom the API lets in. */
     private static final class Door extends ServletContextHelper {
-        private final Supplier<ApiSettings> settings;
+        private final Tokens tokens;
 
-        Door(Supplier<ApiSettings> settings) {
-            this.settings = settings;
+        Door(Tokens tokens) {
+            this.tokens = tokens;
         }
 
         @Override
         public boolean handleSecurity(HttpServletRequest request, HttpServletResponse response) throws IOException {
             try {
-                Admission.check(request, settings.get());
+                Admission.check(request, tokens);
                 return true;
             } catch (ApiException e) {
                 ApiServlet.write(ApiServlet.error(e.status(), e.getMessage()), response);

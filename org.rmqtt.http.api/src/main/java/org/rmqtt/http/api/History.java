@@ -84,7 +84,9 @@ final class History {
         }
         inMemory.forEach(sample -> take(found, sample, since, window, limit));
         JsonArray data = new JsonArray();
-        found.values().forEach(sample -> data.add(row(sample, kind)));
+        List<String> wanted =
+                List.of(with.has("names") ? with.get("names").getAsString().split(",") : new String[] {""});
+        found.values().forEach(sample -> data.add(row(sample, kind, wanted)));
         JsonObject json = new JsonObject();
         json.addProperty("from", since);
         json.addProperty("to", clock.getAsLong());
@@ -106,13 +108,15 @@ final class History {
         }
     }
 
-    private static JsonObject row(Sample sample, String kind) {
+    private static JsonObject row(Sample sample, String kind, List<String> beginnings) {
         JsonObject row = new JsonObject();
         row.addProperty("ts", sample.ts());
         List<String> names = sample.names().of(kind);
         long[] values = sample.of(kind);
         for (int i = 0; i < values.length; i++) {
-            row.addProperty(names.get(i), values[i]);
+            if (beginnings.stream().anyMatch(names.get(i)::startsWith)) {
+                row.addProperty(names.get(i), values[i]);
+            }
         }
         return row;
     }

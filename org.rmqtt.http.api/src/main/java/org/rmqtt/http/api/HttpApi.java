@@ -2,6 +2,7 @@ package org.rmqtt.http.api;
 
 import jakarta.servlet.Servlet;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,6 +16,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
@@ -30,6 +32,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.metatype.MetaTypeService;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
@@ -45,6 +48,10 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.api.operation.AlarmListener;
+import org.rmqtt.api.operation.Alarms;
+import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.slf4j.Logger;
@@ -58,6 +65,8 @@ public final class HttpApi implements ConfigurationListener {
     /** RMQTT's name of the plug-in. */
     static final String NAME = "rmqtt-http-api";
 
+    private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
+    private static final long STARTING_MILLIS = 60_000;
     private static final String HTTP_PID = "org.apache.felix.http";
 
     /** RMQTT's keys of {@code rmqtt-http-api.toml}. */
@@ -111,7 +120,7 @@ public final class HttpApi implements ConfigurationListener {
     private final List<ListenerInfo> listeners = new CopyOnWriteArrayList<>();
     private final List<Readiness> readiness = new CopyOnWriteArrayList<>();
     private final List<PluginFigures> figuresOfPlugins = new CopyOnWriteArrayList<>();
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(2, task -> {
+    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(3, task -> {
         Thread thread = new Thread(task, "rmqtt-http-api");
         thread.setDaemon(true);
         return thread;
@@ -124,9 +133,15 @@ public final class HttpApi implements ConfigurationListener {
     private final Endpoints endpoints;
     private final List<ServiceRegistration<Servlet>> servlets = new ArrayList<>();
     private final Health health;
+    private final Tokens tokens;
+    private final Audit audit;
+    private final Traces traces;
+    private final AlarmBoard alarms;
+    private final List<ServiceRegistration<?>> services = new ArrayList<>();
     private volatile ApiSettings settings;
     private HealthChecks checks;
     private ScheduledFuture<?> sampler;
+    private ScheduledFuture<?> watcher;
     private boolean closed;
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
@@ -137,6 +152,15 @@ public final class HttpApi implements ConfigurationListener {
 
     @Reference
     private volatile List<BridgeControl> bridges = List.of();
+
+    @Reference
+    private volatile List<AlarmListener> alarmListeners = List.of();
+
+    @Reference
+    private volatile List<Backup> backups = List.of();
+
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile MetaTypeService metatypes;
 
     /** Opens the API, if it may be open as things are. */
     @Activate
@@ -153,10 +177,12 @@ public final class HttpApi implements ConfigurationListener {
         this.configurations = configurations;
         settings = ApiSettings.of(properties);
         Path data = Path.of(context.getProperty("rmqtt.data.dir"));
+        tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), System::currentTimeMillis);
         jvm = new JvmFigures();
         figures = new Figures(runtime, () -> figuresOfPlugins, jvm);
         history = new History(data.resolve("http-api-history"), settings.retention(), System::currentTimeMillis);
-        PluginActions plugins = new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor);
+        PluginActions plugins =
+                new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(runtime, () -> listeners, readiness, data);
         Internals internals = new Internals(figures, executor);
@@ -179,13 +205,64 @@ public final class HttpApi implements ConfigurationListener {
                 new ClientEndpoints(fleet, runtime),
                 new MqttEndpoints(fleet, runtime, () -> settings.expirySeconds()),
                 new AccessEndpoints(fleet, runtime, access, () -> bans));
+        List<Endpoint> all = endpoints.all();
+        RecentRows changes = new RecentRows(data.resolve("http-api-audit"));
+        audit = new Audit(runtime.nodeId(), changes);
+        new TokenEndpoints(fleet, tokens, changes).addTo(all);
+        alarms = new AlarmBoard(
+                runtime.nodeId(),
+                findings(registry, data),
+                new RecentRows(data.resolve("http-api-alarms")),
+                () -> alarmListeners);
+        alarms.addTo(all, fleet);
+        traces = new Traces(context, fleet, runtime);
+        traces.addTo(all);
+        ClientErrors errors = new ClientErrors();
+        new SessionSearch(fleet, runtime, executor).addTo(all);
+        new DeliveryEndpoints(fleet, runtime, access, errors, executor).addTo(all);
+        new PluginForms(context, fleet, () -> metatypes).addTo(all);
+        new DiagnosticArchive(context, fleet, configurations).addTo(all);
+        new BackupArchive(runtime.nodeId(), data.resolve("http-api-backup"), () -> backups).addTo(all);
+        services.add(context.registerService(Alarms.class, alarms, null));
+        services.add(context.registerService(
+                BrokerListener.class,
+                errors,
+                new Hashtable<>(Map.of(BrokerListener.TYPES, ClientErrors.EVENTS.toArray(String[]::new)))));
         apply();
+    }
+
+    private Supplier<List<Finding>> findings(PluginRegistry registry, Path data) {
+        NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
+        PeerWatch peers = new PeerWatch(fleet, tokens);
+        DropWatch drops = new DropWatch(
+                System.currentTimeMillis(),
+                runtime.counters(),
+                since -> NodeWatch.soon(runtime.drops(since, 2), List.of()));
+        return () -> {
+            List<Finding> found = new ArrayList<>(peers.look());
+            found.addAll(node.look());
+            drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
+            return found;
+        };
+    }
+
+    private void watch() {
+        try {
+            traces.sweep();
+            // a node that is starting calls nobody out of bed
+            if (!listeners.isEmpty() || ManagementFactory.getRuntimeMXBean().getUptime() > STARTING_MILLIS) {
+                alarms.look();
+            }
+        } catch (RuntimeException e) {
+            LOG.warn("the node could not be looked at for alarms", e);
+        }
     }
 
     @Modified
     void modified(Map<String, Object> properties) {
         try {
             settings = ApiSettings.of(properties);
+            tokens.configure(settings.token());
             apply();
         } catch (IllegalArgumentException e) {
             LOG.error("{}; nothing changes", e.getMessage());
@@ -217,9 +294,12 @@ public final class HttpApi implements ConfigurationListener {
         history.retention(settings.retention());
         if (sampler != null) {
             sampler.cancel(false);
+            watcher.cancel(false);
         }
         long nanos = settings.sampleInterval().toNanos();
         sampler = executor.scheduleAtFixedRate(this::sample, nanos, nanos, TimeUnit.NANOSECONDS);
+        long often = Math.min(nanos, WATCH_NANOS);
+        watcher = executor.scheduleWithFixedDelay(this::watch, often, often, TimeUnit.NANOSECONDS);
         openOrClose();
     }
 
@@ -228,7 +308,7 @@ public final class HttpApi implements ConfigurationListener {
             return;
         }
         String host = host();
-        if (!settings.hasToken() && !isLoopback(host)) {
+        if (!tokens.areRequired() && !isLoopback(host)) {
             close();
             LOG.error(
                     "the HTTP API stays closed: http_laddr is {}, which is not the loopback address, and"
@@ -270,7 +350,7 @@ public final class HttpApi implements ConfigurationListener {
     }
 
     private void open() {
-        serve(new ApiServlet(endpoints.all(), () -> settings), ApiServlet.ROOT, ApiServlet.ROOT + "/*");
+        serve(new ApiServlet(endpoints.all(), () -> settings, tokens, audit), ApiServlet.ROOT, ApiServlet.ROOT + "/*");
         serve(new DashboardServlet(endpoints.all()), "/dashboard", "/dashboard/*", "");
         // later: it starts a bundle, which is not for the thread that starts this one
         executor.execute(this::openChecks);
@@ -278,7 +358,7 @@ public final class HttpApi implements ConfigurationListener {
 
     private synchronized void openChecks() {
         if (checks == null && !servlets.isEmpty()) {
-            checks = new HealthChecks(context, configurations, health, () -> settings);
+            checks = new HealthChecks(context, configurations, health, tokens);
         }
     }
 
@@ -302,6 +382,8 @@ public final class HttpApi implements ConfigurationListener {
         closed = true;
         close();
         fleet.use(null);
+        services.forEach(ServiceRegistration::unregister);
+        traces.close();
         executor.shutdownNow();
         jvm.close();
         LOG.info("the HTTP API of node {} is closed", runtime.nodeId());

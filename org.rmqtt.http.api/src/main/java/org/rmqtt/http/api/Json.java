@@ -19,6 +19,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** JSON in and out. */
 final class Json {
@@ -71,5 +72,21 @@ final class Json {
     /** A time as RMQTT shows it, or null. */
     static String time(long millis) {
         return millis == 0 ? null : TIME.format(Instant.ofEpochMilli(millis));
+    }
+
+    /** An object of names and values in turns. */
+    static JsonObject of(Object... pairs) {
+        JsonObject json = new JsonObject();
+        for (int i = 0; i < pairs.length; i += 2) {
+            json.add(
+                    (String) pairs[i],
+                    pairs[i + 1] instanceof JsonElement ready ? ready : GSON.toJsonTree(pairs[i + 1]));
+        }
+        return json;
+    }
+
+    /** The objects of an array. */
+    static Stream<JsonObject> rows(JsonElement array) {
+        return array.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject);
     }
 }

@@ -4,6 +4,7 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -58,55 +59,44 @@ final class MqttEndpoints {
                 "/retains",
                 "get_retains",
                 "Retained messages by topic",
-                List.of("topic_filter", "offset", "limit"),
+                List.of("topic_filter", "offset", "limit", "max_payload"),
                 this::retained));
         all.add(new Endpoint(
                 "DELETE", "/retains", "remove_retain", "Removes a retained message", List.of("topic"), this::remove));
+        all.add(new Endpoint("POST", "/mqtt/publish", "publish", "Publishes a message", List.of(), this::publish));
         all.add(new Endpoint(
-                "POST", "/mqtt/publish", "publish", "Publishes a message", List.of(), PUBLISH_FIELDS, this::publish));
+                "POST", "/mqtt/subscribe", "subscribe", "Subscribes for a client", List.of(), this::subscribe));
         all.add(new Endpoint(
-                "POST",
-                "/mqtt/subscribe",
-                "subscribe",
-                "Subscribes for a client",
-                List.of(),
-                SUBSCRIBE_FIELDS,
-                this::subscribe));
-        all.add(new Endpoint(
-                "POST",
-                "/mqtt/unsubscribe",
-                "unsubscribe",
-                "Unsubscribes for a client",
-                List.of(),
-                UNSUBSCRIBE_FIELDS,
-                this::unsubscribe));
+                "POST", "/mqtt/unsubscribe", "unsubscribe", "Unsubscribes for a client", List.of(), this::unsubscribe));
     }
 
     // ---- retained messages, which every node has
 
     private CompletionStage<Reply> retained(Request request) {
-        String filter = request.text("topic_filter") == null ? "#" : request.text("topic_filter");
-        if (!Topics.isValidFilter(filter)) {
-            throw ApiException.bad("query parameter topic_filter = '" + filter + "' is no topic filter");
-        }
+        String filter = request.filter();
         int limit = request.limit();
         int offset = (int) request.number("offset", 0, 0, Integer.MAX_VALUE);
         List<Message> found = runtime.retained(filter, offset, limit + 1);
+        int most = (int) request.number("max_payload", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         JsonArray items = new JsonArray();
         long now = System.currentTimeMillis();
-        found.stream().limit(limit).forEach(message -> items.add(show(message, now)));
+        found.stream().limit(limit).forEach(message -> items.add(show(message, now, most)));
         JsonObject json = new JsonObject();
         json.add("items", items);
         json.addProperty("has_more", found.size() > limit);
         return Endpoints.done(json);
     }
 
-    private static JsonObject show(Message message, long now) {
+    private static JsonObject show(Message message, long now, int mostBytes) {
+        byte[] payload = message.payload();
         JsonObject publish = new JsonObject();
         publish.addProperty("topic", message.topic());
         publish.addProperty("qos", message.qos().value());
         publish.addProperty("retain", true);
-        publish.addProperty("payload", Base64.getEncoder().encodeToString(message.payload()));
+        publish.addProperty(
+                "payload",
+                Base64.getEncoder().encodeToString(Arrays.copyOf(payload, Math.min(payload.length, mostBytes))));
+        publish.addProperty("bytes", payload.length);
         publish.addProperty("create_time", message.createdMillis());
         JsonObject from = new JsonObject();
         from.addProperty("node_id", message.origin().nodeId());

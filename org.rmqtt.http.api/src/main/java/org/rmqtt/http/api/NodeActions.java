@@ -6,6 +6,7 @@ import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -130,7 +131,8 @@ final class NodeActions {
         json.addProperty("cluster_id", view.clusterId());
         json.addProperty("log_state", view.logState());
         json.addProperty("log_reason", view.logReason());
-        json.addProperty("applied", view.applied());
+
+        json.addProperty("applied", view.member() ? view.applied() : 0);
         json.addProperty("digest", Long.toHexString(view.digest()));
         json.addProperty("level", view.level());
         json.add("figures", Json.figures(new TreeMap<>(view.figures())));
@@ -171,6 +173,9 @@ final class NodeActions {
             row.addProperty("refused", listener.refused());
             row.addProperty("trouble", listener.trouble());
             row.addProperty("warning", access.warning(listener));
+            row.addProperty(
+                    "certificate_until",
+                    listener.certificateEnd().map(Instant::toEpochMilli).orElse(null));
             rows.add(row);
         }
         JsonObject json = new JsonObject();

@@ -1,88 +1,122 @@
 package org.rmqtt.http.api;
 
 import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 
-/** The description of all endpoints as OpenAPI 3. */
+/** Describes the endpoints as OpenAPI 3. */
 final class OpenApi {
+    private static final Map<String, String> STATUSES = Map.of(
+            "400",
+            "a parameter or field is wrong, missing or unknown",
+            "401",
+            "the token is missing, wrong or has ended",
+            "403",
+            "the token may not do this; or there is none, and the caller is not on this machine",
+            "404",
+            "there is no such thing",
+            "409",
+            "it cannot be done as things are",
+            "413",
+            "the body is larger than max_body_size",
+            "415",
+            "the body is not application/json",
+            "500",
+            "it has failed, or the node does not answer",
+            "503",
+            "the node stops",
+            "504",
+            "no answer in time");
+    private static final List<String> ALWAYS = List.of("400", "500", "503", "504");
+    private static final Map<String, String> PARAMETERS = Schemas.read("parameters.properties");
+
     private OpenApi() {}
 
     static JsonObject of(List<Endpoint> endpoints) {
-        JsonObject info = new JsonObject();
-        info.addProperty("title", "RMQTT HTTP API");
-        info.addProperty("version", "1");
-        JsonObject paths = new JsonObject();
+        Map<String, JsonObject> paths = new LinkedHashMap<>();
         for (Endpoint endpoint : endpoints) {
-            String path = ApiServlet.ROOT + endpoint.path().replace("{*", "{");
-            if (!paths.has(path)) {
-                paths.add(path, new JsonObject());
-            }
-            paths.getAsJsonObject(path).add(endpoint.method().toLowerCase(Locale.ROOT), operation(endpoint));
+            paths.computeIfAbsent(ApiServlet.ROOT + endpoint.path().replace("{*", "{"), path -> Json.of())
+                    .add(endpoint.method().toLowerCase(Locale.ROOT), operation(endpoint));
         }
-        JsonObject scheme = new JsonObject();
-        scheme.addProperty("type", "http");
-        scheme.addProperty("scheme", "bearer");
-        JsonObject json = new JsonObject();
-        json.addProperty("openapi", "3.0.3");
-        json.add("info", info);
-        json.add("paths", paths);
-        json.add("components", wrapped("securitySchemes", wrapped("token", scheme)));
-        JsonArray security = new JsonArray();
-        security.add(wrapped("token", new JsonArray()));
-        json.add("security", security);
-        return json;
-    }
-
-    private static JsonObject wrapped(String name, JsonElement element) {
-        JsonObject json = new JsonObject();
-        json.add(name, element);
-        return json;
+        return Json.of(
+                "openapi",
+                "3.0.3",
+                "info",
+                Json.of("title", "RMQTT HTTP API", "version", "1"),
+                "paths",
+                paths,
+                "security",
+                List.of(Json.of("token", List.of())),
+                "components",
+                Json.of(
+                        "securitySchemes",
+                        Json.of("token", Json.of("type", "http", "scheme", "bearer")),
+                        "schemas",
+                        Schemas.all()));
     }
 
     private static JsonObject operation(Endpoint endpoint) {
-        JsonObject operation = new JsonObject();
-        operation.addProperty("operationId", endpoint.name());
-        operation.addProperty("summary", endpoint.description());
+        Contract contract = Contract.of(endpoint);
         JsonArray parameters = new JsonArray();
-        for (String segment : Endpoint.segments(endpoint.path())) {
-            if (segment.startsWith("{")) {
-                parameters.add(parameter(segment.replaceAll("[{}*]", ""), "path"));
-            }
+        Endpoint.segments(endpoint.path()).stream()
+                .filter(segment -> segment.startsWith("{"))
+                .forEach(segment -> parameters.add(parameter(segment.replaceAll("[{}*]", ""), "path", true)));
+        endpoint.query()
+                .forEach(name -> parameters.add(
+                        parameter(name, "query", contract.required().contains(name))));
+        JsonObject operation =
+                Json.of("operationId", endpoint.name(), "summary", endpoint.description(), "parameters", parameters);
+        Set<String> statuses = new TreeSet<>(ALWAYS);
+        statuses.addAll(contract.statuses());
+        if (ApiServlet.PROBES.contains(ApiServlet.ROOT + endpoint.path())) {
+            operation.add("security", new JsonArray());
+        } else {
+            operation.addProperty("x-scope", contract.scope().word());
+            statuses.addAll(List.of("401", "403"));
         }
-        endpoint.query().forEach(name -> parameters.add(parameter(name, "query")));
-        operation.add("parameters", parameters);
-        if (!endpoint.body().isEmpty() || endpoint.path().endsWith("/config") && endpoint.changes()) {
-            JsonObject fields = new JsonObject();
-            endpoint.body().forEach(name -> fields.add(name, new JsonObject()));
-            JsonObject type = wrapped("type", new JsonPrimitive("object"));
-            type.add("properties", fields);
-            JsonObject schema = wrapped("schema", type);
-            operation.add("requestBody", wrapped("content", wrapped("application/json", schema)));
+        if (contract.body() != null) {
+            operation.add("requestBody", Json.of("required", true, "content", content(contract.body())));
+            statuses.addAll(List.of("413", "415"));
         }
-        JsonObject responses = new JsonObject();
-        responses.add("200", description("the answer"));
-        responses.add("400", description("what is wrong with the request"));
-        responses.add("401", description("the token is missing or wrong"));
+        JsonObject responses = Json.of("200", response("the answer", contract.answer()));
+        statuses.forEach(status -> responses.add(status, response(STATUSES.get(status), "Failure")));
+        if (contract.statuses().contains("503")) {
+            responses.add("503", response("it is not well", contract.answer()));
+        }
         operation.add("responses", responses);
         return operation;
     }
 
-    private static JsonObject description(String text) {
-        JsonObject json = new JsonObject();
-        json.addProperty("description", text);
-        return json;
+    private static JsonObject response(String description, String type) {
+        return Json.of("description", description, "content", content(type));
     }
 
-    private static JsonObject parameter(String name, String in) {
-        JsonObject json = new JsonObject();
-        json.addProperty("name", name);
-        json.addProperty("in", in);
-        json.addProperty("required", in.equals("path"));
-        json.add("schema", wrapped("type", new JsonPrimitive("string")));
-        return json;
+    private static JsonObject content(String type) {
+        return switch (type) {
+            case "plain" -> Json.of("text/plain", Json.of("schema", Schemas.type("string")));
+            case "zip" -> Json.of("application/zip", Json.of("schema", Json.of("type", "string", "format", "binary")));
+            default -> Json.of("application/json", Json.of("schema", Schemas.type(type)));
+        };
+    }
+
+    private static JsonObject parameter(String name, String in, boolean required) {
+        String[] parts = Objects.requireNonNull(PARAMETERS.get(name), name).split(" ", 2);
+        return Json.of(
+                "name",
+                name,
+                "in",
+                in,
+                "required",
+                required,
+                "description",
+                parts[1],
+                "schema",
+                Schemas.type(parts[0]));
     }
 }

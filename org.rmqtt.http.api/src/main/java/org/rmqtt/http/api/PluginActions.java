@@ -37,13 +37,16 @@ final class PluginActions {
     private final KeyCatalog keys;
     private final Supplier<List<PluginFigures>> figures;
     private final Executor executor;
+    private final Tokens tokens;
 
     PluginActions(
             PluginRegistry registry,
             ConfigurationAdmin configurations,
             KeyCatalog keys,
             Supplier<List<PluginFigures>> figures,
-            Executor executor) {
+            Executor executor,
+            Tokens tokens) {
+        this.tokens = tokens;
         this.registry = registry;
         this.configurations = configurations;
         this.keys = keys;
@@ -130,6 +133,9 @@ final class PluginActions {
         Dictionary<String, Object> properties =
                 configurations.getConfiguration(KeyCatalog.pid(plugin), "?").getProperties();
         JsonObject json = new JsonObject();
+        if (plugin.equals(HttpApi.NAME) && tokens.areRequired()) {
+            json.add(Tokens.MAIN, HIDDEN);
+        }
         if (properties == null) {
             return json;
         }
@@ -168,11 +174,16 @@ final class PluginActions {
         if (changes.get(RULES) instanceof String[] rules) {
             unmask(rules, properties.get(RULES) instanceof String[] old ? old : new String[0]);
         }
+        // Config Admin forgets secrets at the next start, which would open the API again
+        Object token = plugin.equals(HttpApi.NAME) ? changes.remove(Tokens.MAIN) : null;
         changes.forEach(properties::put);
         try {
             keys.check(plugin, FrameworkUtil.asMap(properties));
         } catch (IllegalArgumentException e) {
             throw ApiException.bad(e.getMessage());
+        }
+        if (token != null) {
+            tokens.replaceMain(token.toString());
         }
         configuration.update(properties);
     }

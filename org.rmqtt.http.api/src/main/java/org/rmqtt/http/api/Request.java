@@ -6,6 +6,8 @@ import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeParseException;
 import java.util.Map;
+import java.util.Objects;
+import org.rmqtt.api.mqtt.Topics;
 
 /**
  * What is asked.
@@ -15,8 +17,15 @@ import java.util.Map;
  * @param body the JSON body, or null
  * @param accept the header of that name; empty if there is none
  * @param maxRows the most rows that an answer has
+ * @param caller who asks; null for a probe
  */
-record Request(Map<String, String> path, Map<String, String> query, JsonObject body, String accept, int maxRows) {
+record Request(
+        Map<String, String> path,
+        Map<String, String> query,
+        JsonObject body,
+        String accept,
+        int maxRows,
+        Caller caller) {
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss");
 
     String path(String name) {
@@ -49,6 +58,15 @@ record Request(Map<String, String> path, Map<String, String> query, JsonObject b
             throw ApiException.bad("query parameter " + name + " is missing");
         }
         return value;
+    }
+
+    /** The topic filter of the query; # if it has none. */
+    String filter() {
+        String filter = Objects.requireNonNullElse(text("topic_filter"), "#");
+        if (!Topics.isValidFilter(filter)) {
+            throw ApiException.bad("query parameter topic_filter = '" + filter + "' is no topic filter");
+        }
+        return filter;
     }
 
     /** The limit of rows that the query asks for, at most that of the settings. */

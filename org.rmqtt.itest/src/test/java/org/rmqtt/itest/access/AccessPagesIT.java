@@ -79,7 +79,7 @@ class AccessPagesIT {
             browser.click("//button[.='Lift']").awaitText("Nothing here.");
             browser.click("//nav//a[.='Users']")
                     .click("//button[.='Remove']")
-                    .click("//dialog//button[.='OK']")
+                    .click("//dialog//button[.='Remove']")
                     .awaitText("Nothing here.");
             assertThat(code(broker.port(), Peer.of(5, "pump").credentials("<i>ada</i>", "pw")))
                     .isEqualTo(NOT_AUTHORIZED);

@@ -230,7 +230,7 @@ class BridgesIT {
                         + entry("local.topic_filter = 'd'")
                         + bridge("plant", nowhere)
                         + entry("local.topic_filter = 'd'"));
-        String card = "//article[contains(h3, '<b>cloud')]//button[.='%s']";
+        String card = "//article[contains(h2, '<b>cloud')]//button[.='%s']";
         String ok = "//dialog//button[.='OK']";
         try (Browser browser = new Browser(
                         BrokerProcess.root().resolve("org.rmqtt.itest/target/pictures"),
@@ -250,7 +250,7 @@ class BridgesIT {
                     .size(1440, 900)
                     .picture("bridges")
                     .click(card.formatted("Drop the queue"))
-                    .click(ok);
+                    .click("//dialog//button[.='Drop the queue']");
             near.await(OUT + "/%3Cb%3Ecloud", "dropped", 1);
             here.publish("d", "wanted");
             browser.click(card.formatted("Test the connection"))

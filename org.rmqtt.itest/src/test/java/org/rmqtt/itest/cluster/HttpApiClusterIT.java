@@ -84,7 +84,9 @@ class HttpApiClusterIT {
                         .replace("/api/v1", "")
                         .replaceAll("\\{\\*?topic}", "a/b"))
                 .map(path -> path.replaceAll("\\{\\*?clientid}", "two").replace("{plugin}", "rmqtt-cluster-raft"))
-                .map(path -> path.replace("{name}", "unknown"))
+                .map(path -> path.replaceAll("\\{(name|trace)}", "unknown"))
+                .map(path -> path.replace("/errors", "/errors?clientid=two")
+                        .replace("/explain", "/explain?clientid=one&topic=a/b"))
                 .toList();
         List<String> ofAll =
                 paths.stream().filter(path -> !path.contains("{id}")).toList();
@@ -100,8 +102,8 @@ class HttpApiClusterIT {
                 .toArray(String[]::new);
         Map<String, Answer> answers = all(api, asked);
         for (String path : ofAll) {
-            // the client is on the silent node, which alone knows it; no node has a bridge
-            int wanted = path.startsWith("/clients/two") ? 500 : path.startsWith("/bridges/") ? 404 : 200;
+            // the client is on the silent node, which alone knows it; no node has a bridge or a trace
+            int wanted = path.startsWith("/clients/two") ? 500 : path.matches("/(bridges|traces)/.*") ? 404 : 200;
             assertThat(answers.get(path).status())
                     .as(path + ": " + answers.get(path).text())
                     .isEqualTo(wanted);

@@ -29,7 +29,7 @@ class DashboardIT {
             String url = "http://127.0.0.1:" + broker.httpPort() + "/";
             browser.open(url).awaitText("The token of the HTTP API");
             browser.type("//input[@name='token']", "wrong").click("//button[.='Sign in']");
-            browser.awaitText("The token of the HTTP API");
+            browser.awaitText("This token is wrong");
             browser.type("//input[@name='token']", "open").click("//button[.='Sign in']");
             browser.awaitText("Messages in, each second")
                     .awaitText("Latency of 99 of 100 messages")
@@ -39,40 +39,63 @@ class DashboardIT {
             browser.click("//td//a[contains(.,'seen')]")
                     .awaitText("site/+/state")
                     .picture("client");
-            browser.click("//nav//a[.='Topic tree']").awaitText("site").picture("topics");
+            browser.click("//nav//a[.='Topics']").awaitText("site").picture("topics");
             browser.click("//nav//a[.='Retained messages']")
                     .awaitText("site/1/state")
                     .picture("retained");
             browser.click("//tr[contains(.,'site/1/state')]//button[.='Remove']");
-            browser.click("//dialog//button[.='OK']").awaitText("Nothing here.");
+            browser.click("//dialog//button[.='Remove']").awaitText("Nothing here.");
 
             browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic").picture("plugins");
-            browser.click("//tr[contains(.,'rmqtt-sys-topic')]//button[.='Start']");
+            browser.click("//tr[contains(.,'rmqtt-sys-topic')]//button[.='Start']")
+                    .click("//dialog//button[.='Start']");
             browser.await("document.body.innerText.match(/rmqtt-sys-topic\\s+ACTIVE/)");
             int mark = broker.mark();
             browser.click("//tr[contains(.,'rmqtt-sys-topic')]//button[.='Configure']");
-            browser.type("//dialog//textarea", "{\"publish_interval\": \"9s\"}").click("//dialog//button[.='OK']");
+            String interval = "//dialog//input[@name='publish_interval']";
+            browser.type(interval, "soon" + Browser.ENTER)
+                    .awaitText("publish_interval = soon")
+                    .picture("settings");
+            assertThat(browser.evaluate("document.querySelector('[name=publish_interval]').value")
+                            .getAsString())
+                    .isEqualTo("soon");
+            assertThat(browser.obstacles()).isEmpty();
+            browser.type(interval, "9s" + Browser.ENTER).await("!document.querySelector('dialog')");
             broker.awaitLine(mark, line -> line.contains("figures every PT9S"));
             browser.click("//tr[contains(.,'rmqtt-sys-topic')]//button[.='Stop']");
-            browser.click("//dialog//button[.='OK']");
+            browser.click("//dialog//button[.='Stop']");
             browser.await("document.body.innerText.match(/rmqtt-sys-topic\\s+STOPPED/)");
+
+            browser.click("//nav//a[.='API tokens']")
+                    .type("//input[@name='name']", "wall" + Browser.ENTER)
+                    .awaitText("Copy this token now");
+            String secret = browser.evaluate("document.querySelector('dialog pre').textContent")
+                    .getAsString();
+            browser.click("//dialog//button")
+                    .click("//button[.='Sign out']")
+                    .type("//input[@name='token']", secret + Browser.ENTER);
+            browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic");
+            assertThat(browser.text()).doesNotContain("Configure", "Trace", "Audit log");
+            browser.click("//button[.='Sign out']").type("//input[@name='token']", "open" + Browser.ENTER);
+            browser.click("//nav//a[.='Audit log']").awaitText("PUT /api/v1/plugins/1/rmqtt-sys-topic/unload");
 
             browser.click("//nav//a[.='Listeners']").awaitText("tcp.external");
             browser.click("//nav//a[.='Cluster']").awaitText("alone");
-            browser.evaluate(
-                    "(document.querySelector('main button').focus(), window.before = document.querySelector('main'))");
-            browser.await("window.before !== document.querySelector('main')"
-                    + " && document.activeElement === document.querySelector('main button')");
-            browser.size(400, 800).picture("narrow");
+            assertThat(browser.text()).doesNotContain("4611686", "4,611,686");
             browser.click("//nav//select/option[.='中文']").awaitText("集群").picture("chinese");
-            browser.click("//nav//a[.='客户端']").click("//tr[contains(.,'seen')]//button[.='踢出']");
-            browser.click("//dialog//button[.='确定']").awaitText("没有内容");
+            browser.size(390, 800)
+                    .click("//button[.='菜单']")
+                    .picture("menu")
+                    .click("//nav//a[.='客户端']")
+                    .click("//td//a[contains(.,'seen')]")
+                    .click("//button[.='踢出']");
+            browser.click("//dialog//button[.='踢出']").awaitText("该客户端没有会话");
             seen.awaitDisconnected();
 
             String console = url.replace("//", "//admin:" + broker.consolePassword() + "@") + "system/console/";
             browser.size(1200, 900).open(console + "rmqtt-listeners");
             browser.await("document.querySelector('iframe').contentDocument.body.innerText.includes('tcp.external')");
-            browser.picture("console");
+            browser.picture("console-light").scheme("dark").picture("console-dark");
 
             browser.open(url + "dashboard/api.html").awaitText("/api/v1/brokers");
             browser.click("//summary[contains(.,'GET') and contains(.,'/api/v1/brokers ')]");
@@ -81,7 +104,7 @@ class DashboardIT {
             assertThat(browser.text()).contains("node_id");
 
             browser.open(url + "dashboard/#cluster").click("//tr[contains(.,'单机')]//button[.='排空并停止']");
-            browser.click("//dialog//button[.='确定']");
+            browser.click("//dialog//button[.='排空并停止']");
             assertThat(broker.awaitExit()).isZero();
         }
     }

@@ -66,10 +66,12 @@ class HttpApiIT {
             String path = endpoint.get("path").getAsString().replace("/api/v1", "");
             if (endpoint.get("method").getAsString().equals("GET")) {
                 String filled = path.replace("{id}", "1").replaceAll("\\{\\*?\\w+}", "x");
-                assertThat(api.get(filled).status())
+                String query = Map.of("/sessions/errors", "?clientid=x", "/topics/explain", "?clientid=x&topic=t")
+                        .getOrDefault(path, "");
+                assertThat(api.get(filled + query).status())
                         .as(filled)
                         .isIn(
-                                path.contains("{*clientid}") || path.contains("{plugin}")
+                                path.contains("{*clientid}") || path.contains("{plugin}") || path.contains("{trace}")
                                         ? List.of(404, 200)
                                         : List.of(200));
             }

@@ -1,0 +1,47 @@
+package org.rmqtt.http.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** What all nodes have answered: each an object, or a text that says why it has not. */
+record Gathered(Map<Long, Object> answers) {
+    private Stream<JsonElement> each(String field) {
+        return answers.values().stream().filter(JsonObject.class::isInstance).map(answer -> ((JsonObject) answer)
+                .get(field));
+    }
+
+    Stream<JsonObject> rows(String field) {
+        return each(field).flatMap(Json::rows);
+    }
+
+    long sum(String field) {
+        return each(field).mapToLong(JsonElement::getAsLong).sum();
+    }
+
+    /** The rows with the highest times first. */
+    List<JsonObject> newest(String field, String time, int limit) {
+        return rows(field).sorted(by(time).reversed()).limit(limit).toList();
+    }
+
+    static Comparator<JsonObject> by(String number) {
+        return Comparator.comparingLong(row -> row.get(number).getAsLong());
+    }
+
+    /** An answer with some fields, and with the nodes that are missing in them. */
+    Reply reply(Object... pairs) {
+        JsonArray errors = new JsonArray();
+        answers.forEach((node, answer) -> {
+            if (answer instanceof String why) {
+                errors.add(Json.of("node_id", node, "error", why));
+            }
+        });
+        JsonObject json = Json.of(pairs);
+        json.add("errors", errors);
+        return Reply.json(json);
+    }
+}

@@ -1,0 +1,70 @@
+package org.rmqtt.http.api;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Supplier;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.metatype.AttributeDefinition;
+import org.osgi.service.metatype.MetaTypeService;
+import org.osgi.service.metatype.ObjectClassDefinition;
+import org.rmqtt.api.config.KeyCatalog;
+
+/** The settings of a plug-in as its own bundle describes them for the Metatype service. */
+record PluginForms(BundleContext context, Fleet fleet, Supplier<MetaTypeService> metatypes) {
+    void addTo(List<Endpoint> all) {
+        fleet.offerAtOnce("plugin.settings", with -> settings(with.get("plugin").getAsString()));
+        all.add(new Endpoint(
+                "GET",
+                "/plugins/{id}/{plugin}/settings",
+                "get_plugin_settings",
+                "The keys that a plug-in describes",
+                List.of(),
+                request -> Endpoints.json(
+                        fleet.ask(request.node(), "plugin.settings", Json.of("plugin", request.path("plugin"))))));
+    }
+
+    private JsonArray settings(String plugin) {
+        String pid = KeyCatalog.pid(plugin);
+        MetaTypeService service = AccessActions.running(metatypes.get(), "org.apache.felix.metatype");
+        return Json.array(Arrays.stream(context.getBundles())
+                .map(service::getMetaTypeInformation)
+                .filter(described ->
+                        described != null && Arrays.asList(described.getPids()).contains(pid))
+                .limit(1)
+                .map(described -> described
+                        .getObjectClassDefinition(pid, null)
+                        .getAttributeDefinitions(ObjectClassDefinition.ALL))
+                .filter(Objects::nonNull)
+                .flatMap(Arrays::stream)
+                .map(PluginForms::show)
+                .toList());
+    }
+
+    private static JsonObject show(AttributeDefinition key) {
+        String type =
+                switch (key.getType()) {
+                    case AttributeDefinition.BOOLEAN -> "flag";
+                    case AttributeDefinition.STRING, AttributeDefinition.PASSWORD, AttributeDefinition.CHARACTER ->
+                        "text";
+                    default -> "number";
+                };
+        return Json.of(
+                "key",
+                key.getID(),
+                "name",
+                Objects.requireNonNullElse(key.getName(), key.getID()),
+                "description",
+                Objects.requireNonNullElse(key.getDescription(), ""),
+                "type",
+                key.getCardinality() == 0 ? type : "list",
+                "secret",
+                key.getType() == AttributeDefinition.PASSWORD || KeyCatalog.isSecret(key.getID()),
+                "defaults",
+                Objects.requireNonNullElse(key.getDefaultValue(), List.of()),
+                "options",
+                Objects.requireNonNullElse(key.getOptionValues(), List.of()));
+    }
+}

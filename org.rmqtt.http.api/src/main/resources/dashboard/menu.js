@@ -1,0 +1,40 @@
+// All pages, by their names behind #.
+import { bans, rules, users } from "/dashboard/pages/access.js";
+import { alarms } from "/dashboard/pages/alarms.js";
+import { bridges } from "/dashboard/pages/bridges.js";
+import { client } from "/dashboard/pages/client.js";
+import { clients, stored } from "/dashboard/pages/clients.js";
+import { cluster } from "/dashboard/pages/cluster.js";
+import { downloads } from "/dashboard/pages/downloads.js";
+import { listeners } from "/dashboard/pages/listeners.js";
+import { delayed, retained } from "/dashboard/pages/messages.js";
+import { overview } from "/dashboard/pages/overview.js";
+import { plugins } from "/dashboard/pages/plugins.js";
+import { subscriptions } from "/dashboard/pages/subscriptions.js";
+import { audit, tokens } from "/dashboard/pages/tokens.js";
+import { topics } from "/dashboard/pages/topics.js";
+import { trace } from "/dashboard/pages/trace.js";
+import { websocket } from "/dashboard/pages/websocket.js";
+
+const page = (title, draw, scope = "read") => ({ title, draw, scope });
+
+export const menu = [
+  { overview: page("Overview", overview), alarms: page("Alarms", alarms) },
+  { clients: page("Clients", clients), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
+  { topics: page("Topics", topics), retained: page("Retained messages", retained), delayed: page("Delayed messages", delayed) },
+  { trace: page("Trace", trace, "operate"), websocket: page("WebSocket client", websocket) },
+  { users: page("Users", users), rules: page("Rules", rules), bans: page("Bans", bans) },
+  {
+    cluster: page("Cluster", cluster),
+    listeners: page("Listeners", listeners),
+    bridges: page("Bridges", bridges),
+    plugins: page("Plug-ins", plugins),
+  },
+  {
+    tokens: page("API tokens", tokens, "administer"),
+    audit: page("Audit log", audit, "administer"),
+    downloads: page("Downloads", downloads, "administer"),
+  },
+];
+
+export const pages = Object.assign({ client: page("Client", client) }, ...menu);

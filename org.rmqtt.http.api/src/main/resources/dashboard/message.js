@@ -1,0 +1,48 @@
+// The form of a message, and the topics that the broker knows of.
+import { call, get, may } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { toBase64 } from "/dashboard/format.js";
+import { area, ask, button, choice, field, flag, qos } from "/dashboard/forms.js";
+import { t } from "/dashboard/words.js";
+
+const MOST_TOPICS = 500;
+
+// Filters and retained topics, each with what it is.
+export async function knownTopics() {
+  const [routes, retained] = await Promise.all([get("/routes", { _limit: MOST_TOPICS }), get("/retains", { limit: MOST_TOPICS, max_payload: 0 })]);
+  const topics = [...routes.map((row) => [row.topic, t("subscribed")]), ...retained.items.map((row) => [row.topic, t("retained")])];
+  return { topics: topics.sort(), hasMore: retained.has_more || routes.length === MOST_TOPICS };
+}
+
+export const suggestions = (topics) => el("datalist", { id: "known" }, [...new Map(topics).keys()].map((value) => el("option", { value })));
+
+export const messageFields = (isRetained) => [
+  field("topic", "Topic", { required: true, list: "known" }),
+  qos(),
+  choice("format", "Format", [["text", "Text"], ["json", "JSON"], ["hex", "Hex"], ["file", "File"]]),
+  flag("retain", "Retain", isRetained),
+  area("payload", "Payload", "", 3),
+  field("file", "File", { type: "file" }),
+];
+
+export async function payloadOf({ format, payload, file }) {
+  if (format === "file") {
+    if (!file.name) throw new Error(t("Choose a file."));
+    return new Uint8Array(await file.arrayBuffer());
+  }
+  if (format === "hex") {
+    const digits = payload.replace(/\s/g, "");
+    if (/[^0-9a-f]/i.test(digits) || digits.length % 2) throw new Error(t("Hex takes two digits for each byte, such as 0a ff."));
+    return Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+  }
+  if (format === "json") JSON.parse(payload);
+  return new TextEncoder().encode(payload);
+}
+
+async function publish(entered) {
+  const payload = toBase64(await payloadOf(entered));
+  await call("POST", "/mqtt/publish", { topic: entered.topic, payload, encoding: "base64", qos: Number(entered.qos), retain: "retain" in entered });
+}
+
+export const publishButton = (isRetained) =>
+  may("operate") && button("Publish", () => ask(t("Publish as the broker: access rules are not asked."), "Publish", publish, messageFields(isRetained)));

@@ -1,0 +1,40 @@
+// Is it well, what is being lost, and whose is it.
+import { get } from "/dashboard/api.js";
+import { duration, time } from "/dashboard/format.js";
+import { badge, clientLink, heading, keyed, link, missing, short, table } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const IN_STRIP = 3;
+const PAGES = { listeners: "listeners", certificate: "listeners", plugin: "plugins", bridge: "bridges", node: "cluster", cluster: "cluster", copies: "stored" };
+
+const about = (alarm, text = alarm.text) =>
+  alarm.kind === "drops" && alarm.subject ? link(text, "client", { id: alarm.subject }) : link(text, PAGES[alarm.kind] ?? "alarms");
+
+// The line above each page.
+export async function strip() {
+  const { node_count, errors, now } = await get("/alarms", { limit: 1 });
+  const different = [...new Map(now.map((alarm) => [alarm.text, alarm])).values()];
+  const up = node_count === 1 ? t("The node is up") : t("{0} of {1} nodes up", node_count - errors.length, node_count);
+  return [
+    badge(errors.length ? "bad" : "good", link(up, "cluster")),
+    different.slice(0, IN_STRIP).map((alarm) => badge("amber", about(alarm, short(alarm.text)))),
+    different.length > IN_STRIP && link(t("and {0} more", different.length - IN_STRIP), "alarms"),
+    !now.length && !errors.length && badge("good", link(t("No alarms"), "alarms")),
+  ];
+}
+
+export async function alarms() {
+  const [{ now, past, errors }, drops] = await Promise.all([get("/alarms"), get("/sessions/drops", { limit: 20 })]);
+  const heads = ["Alarm", "Node", "Since", "Duration"];
+  const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), alarm.node_id, time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since)]);
+  const loser = (each) => [clientLink(each.clientid), each.total, Object.keys(each.reasons).map((reason) => t(reason)).join(", "), each.last_topic, time(each.ts)];
+  return [
+    missing(errors),
+    table(heads, now.map(row), "No alarms"),
+    heading("Whose messages were dropped"),
+    table(["Client", "Dropped", "Reason", "Last topic", "Last time"], drops.items.map(loser), "Nothing was dropped."),
+    heading("Past alarms"),
+    table(heads, past.map(row)),
+  ];
+}
+alarms.seconds = 5;

@@ -1,0 +1,50 @@
+// The page of the bridges: one card for each, with what can be done to it.
+import { call, everywhere, get, may } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { bytes, duration, number } from "/dashboard/format.js";
+import { button, risky, tell } from "/dashboard/forms.js";
+import { actions, badge, list, note } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const TONES = { connected: "good", down: "bad" };
+
+function buttons(row) {
+  const path = "/bridges/" + row.plugin + "/" + encodeURIComponent(row.name);
+  const turn = row.state === "paused" ? "Resume" : "Pause";
+  const question = t("Drop the queue of {0}? {1} messages never reach the other side.", row.name, number(row.queue_messages));
+  return actions(
+    button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
+    button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("The server takes the connection.")))),
+    may("administer") && row.queue_messages > 0 && risky("Drop the queue", question, () => call("DELETE", path + "/queue")),
+  );
+}
+
+function card(row) {
+  const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", node.node_id));
+  const isOut = row.plugin.includes("egress") || row.sent + row.queue_messages > 0;
+  const loss = (count) => el("span", { class: count > 0 && "bad" }, number(count));
+  const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
+  return el(
+    "article",
+    { class: "card", "data-key": row.plugin + row.name },
+    el("h2", {}, row.name, " ", badge(TONES[row.state] ?? "soft", t(row.state === "standby" ? "waits for a node" : row.state))),
+    el("p", { class: "soft" }, [row.plugin, row.server, ...nodes].join(" · ")),
+    row.last_error && el("p", { class: row.state === "down" ? "bad" : "soft" }, `${t("Last error")}, ${row.last_error_at}: ${row.last_error}`),
+    list("figures", {
+      ...(isOut && { "In the queue": row.queue_messages, Bytes: bytes(row.queue_bytes), Oldest: oldest, Sent: row.sent }),
+      ...((!isOut || row.received > 0) && { Received: row.received }),
+      "Each second": row.messages_per_second,
+      Latency: duration(row.latency_millis),
+      Refused: loss(row.refused),
+      Dropped: loss(row.dropped),
+      "Loops stopped": row.looped,
+    }),
+    may("operate") && buttons(row),
+  );
+}
+
+export async function bridges() {
+  const rows = await get("/bridges");
+  return rows.length ? rows.map(card) : note("No bridge runs: enable one in the file of its plug-in, and add that to plugins.default_startups.");
+}
+bridges.seconds = 2;

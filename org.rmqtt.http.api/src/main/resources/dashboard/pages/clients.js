@@ -1,0 +1,62 @@
+// Sessions of all nodes: all of them, and those that outlive their connections.
+import { get, withQuery } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { bytes } from "/dashboard/format.js";
+import { choice, field, search } from "/dashboard/forms.js";
+import { lacking } from "/dashboard/pages/plugins.js";
+import { badge, clientLink, link, list, missing, PAGE, pager, table } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+export const presence = (session) => (session.connected ? badge("good", t("connected")) : badge("soft", t("away")));
+
+async function sessions(page, query) {
+  const [found, doors] = await Promise.all([get("/sessions", { ...query, limit: PAGE }), get("/listeners")]);
+  const names = new Set(doors.flatMap((row) => row.listeners ?? []).map((listener) => listener.name));
+  const sorts = (text, sort) => {
+    const order = (query.sort ?? "clientid") === sort && (query.descending === "true" ? "descending" : "ascending");
+    const descending = order ? order === "ascending" : sort === "mqueue_len";
+    return { text, order, href: withQuery("#" + page, { ...query, offset: "", sort, descending }) };
+  };
+  const heads = [sorts("Client", "clientid"), "State", sorts("User", "username"), sorts("Address", "ip_address"), sorts("Listener", "listener")];
+  const row = (each) => [
+    clientLink(each.clientid),
+    presence(each),
+    each.username,
+    each.ip_address,
+    each.listener,
+    each.connected ? each.connected_at : each.disconnected_at,
+    each.node_id,
+    each.mqueue_len,
+  ];
+  return [
+    search(page, query, [
+      field("text", "Identifier, user or address", { value: query.text }),
+      choice("connected", "State", [["", "any"], ["true", "connected"], ["false", "away"]], query.connected),
+      choice("listener", "Listener", [["", "any"], ...names], query.listener),
+      field("_gte_mqueue_len", "Queue at least", { type: "number", min: 0, value: query._gte_mqueue_len }),
+    ]),
+    missing(found.errors),
+    pager(page, query, found.items.length, Number(query.offset || 0) + PAGE < found.total, found.total),
+    table([...heads, sorts("Since", "since"), "Node", sorts("Queue", "mqueue_len")], found.items.map(row)),
+    !found.total && query.text && el("p", {}, link(t("Was {0} refused?", query.text), "client", { id: query.text })),
+  ];
+}
+
+export const clients = (query) => sessions("clients", query);
+clients.seconds = 5;
+
+export async function stored(query) {
+  const [{ stats }, without, found] = await Promise.all([
+    get("/stats/sum"),
+    lacking("rmqtt-session-storage"),
+    sessions("stored", { sort: "mqueue_len", descending: "true", ...query, persistent: true }),
+  ]);
+  const figures = {
+    "Messages that wait": stats["message_queues.count"],
+    "On the disks": "storage.bytes" in stats ? bytes(stats["storage.bytes"]) : null,
+    "With one copy only": stats["cluster.copies.one"],
+    "Waiting for a node": stats["cluster.copies.none"],
+  };
+  return [without, list("cards", figures), found];
+}
+stored.seconds = 5;

@@ -1,0 +1,41 @@
+// Messages that the broker keeps for no session: retained and delayed ones.
+import { call, get, may, withQuery } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { duration, time } from "/dashboard/format.js";
+import { field, risky, search } from "/dashboard/forms.js";
+import { publishButton } from "/dashboard/message.js";
+import { clientLink, excerpt, missing, more, PAGE, pager, PAYLOAD_BYTES, short, table } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const byFilter = (page, query) => search(page, query, field("filter", "Filter", { value: query.filter, placeholder: "#" }));
+
+export async function retained(query) {
+  const found = await get("/retains", { topic_filter: query.filter, offset: query.offset, limit: PAGE, max_payload: PAYLOAD_BYTES });
+  const remove = (topic) =>
+    risky("Remove", t("Remove the retained message of {0}? Subscribers are not told.", short(topic)), () => call("DELETE", withQuery("/retains", { topic })));
+  const row = (item) => [
+    item.topic,
+    excerpt(item.publish),
+    item.publish.qos,
+    clientLink(item.from.clientid),
+    item.remaining_ttl && duration(1000 * item.remaining_ttl),
+    may("operate") && remove(item.topic),
+  ];
+  return [
+    el("div", { class: "subject" }, byFilter("retained", query), publishButton(true)),
+    pager("retained", query, found.items.length, found.has_more),
+    table(["Topic", "Payload", "QoS", "From client", "Time left", ""], found.items.map(row)),
+  ];
+}
+
+export async function delayed(query) {
+  const { items, total, errors } = await get("/delayed", { topic_filter: query.filter });
+  const row = ({ due, message, node_id }) => [message.topic, excerpt(message), time(due), clientLink(message.from), message.qos, node_id];
+  return [
+    byFilter("delayed", query),
+    missing(errors),
+    table(["Topic", "Payload", "Due", "From client", "QoS", "Node"], items.map(row)),
+    more(total > items.length),
+  ];
+}
+delayed.seconds = 5;

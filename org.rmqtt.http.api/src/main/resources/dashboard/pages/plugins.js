@@ -1,0 +1,53 @@
+// A row for each plug-in, a column for each node.
+import { call, caller, get, inTurn, may } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { ask, button } from "/dashboard/forms.js";
+import { chosenNodes, configure, nodeChoice } from "/dashboard/pages/settings.js";
+import { actions, badge, long, missing, table, warning } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const WITHOUT_KEYS = ["rmqtt-counter", "rmqtt-shared-subscription"];
+const TONES = { ACTIVE: "good", BUILT_IN: "good", STOPPED: "soft" };
+
+const answering = (rows) => rows.filter((row) => Array.isArray(row.plugins));
+
+// A line about the nodes on which a plug-in does not run; `isHere` if this node is one of them.
+export async function lacking(name) {
+  const nodes = answering(await get("/plugins")).filter((row) => !row.plugins.some((each) => each.name === name && each.active)).map((row) => row.node);
+  const text = t("{0} does not run on node {1}: add it to plugins.default_startups.", name, nodes.join(", "));
+  return Object.assign(nodes.length ? [warning(text)] : [], { isHere: nodes.includes(caller.node_id) });
+}
+
+function buttons(name, places) {
+  const where = (...states) => places.filter((place) => states.includes(place.state)).map((place) => place.node);
+  const turn = (verb, question, path, nodes) => {
+    const act = (entered) => inTurn(chosenNodes(entered, nodes), (node) => call("PUT", `/plugins/${node}/${name}/${path}`));
+    return nodes.length > 0 && button(verb, () => ask(t(question, name), verb, act, nodeChoice(nodes)));
+  };
+  const there = where("ACTIVE", "STOPPED", "FAILED");
+  return actions(
+    turn("Start", "Start {0}? It runs until the node starts anew.", "load", where("STOPPED")),
+    name !== "rmqtt-http-api" && turn("Stop", "Stop {0}? Clients stay connected, and go on without it.", "unload", where("ACTIVE", "FAILED")),
+    there.length > 0 && !WITHOUT_KEYS.includes(name) && button("Configure", () => configure(name, there)),
+  );
+}
+
+export async function plugins() {
+  const rows = await get("/plugins");
+  const all = answering(rows).flatMap((row) => row.plugins.map((plugin) => ({ node: row.node, ...plugin })));
+  const detail = (place) => place.state !== "STOPPED" && el("div", { class: "soft" }, long(place.descr));
+  const cell = (place) => place && [badge(TONES[place.state] ?? "bad", t(place.state)), detail(place)];
+  const line = ([name, places]) => [
+    name,
+    ...rows.map((row) => cell(places.find((place) => place.node === row.node))),
+    [...new Set(places.map((place) => place.version))].join(", "),
+    may("administer") && buttons(name, places),
+  ];
+  const isInUse = ([, places]) => places.some((place) => place.state !== "STOPPED");
+  const byName = [...Map.groupBy(all, (plugin) => plugin.name)].sort((a, b) => isInUse(b) - isInUse(a));
+  return [
+    missing(rows.map((row) => ({ node_id: row.node, error: !Array.isArray(row.plugins) && row.plugins }))),
+    table(["Plug-in", ...rows.map((row) => t("Node {0}", row.node)), "Version", ""], byName.map(line)),
+  ];
+}
+plugins.seconds = 5;

@@ -1,0 +1,50 @@
+// The form of a plug-in, made from its own description of its keys and from the further keys that it has values for.
+import { call, caller, get, inTurn } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { area, ask, choice, field, flag } from "/dashboard/forms.js";
+import { t } from "/dashboard/words.js";
+
+export const nodeChoice = (nodes) => nodes.length > 1 && choice(":node", "On node", [["", nodes.join(", ")], ...nodes]);
+export const chosenNodes = (entered, nodes) => (entered[":node"] ? [Number(entered[":node"])] : nodes);
+
+function undescribed(key, value) {
+  const type = Array.isArray(value) ? "list" : ({ boolean: "flag", number: "number" }[typeof value] ?? "text");
+  return { key, name: key, description: "", type, secret: value === "***", defaults: [], options: [] };
+}
+
+function control({ key, name, type, secret, options, text }) {
+  if (secret) return field(key, name, { value: text, type: "password", autocomplete: "new-password" });
+  if (type === "flag") return flag(key, name, text === "true");
+  if (type === "list") return area(key, name, text, 3);
+  if (options.length) return choice(key, name, [...new Set([text, ...options])], text);
+  return field(key, name, { value: text, ...(type === "number" && { type, step: "any", required: text !== "" }) });
+}
+
+function hint({ key, name, description, type, secret }) {
+  const isForgotten = secret && key !== "http_bearer_token";
+  const texts = [description, type === "list" && t("One in each line."), isForgotten && t("A secret that is set here holds until the next start: write it into the file too.")];
+  return el("p", { class: "hint soft" }, key !== name && el("code", {}, key), " ", texts.filter(Boolean).join(" "));
+}
+
+function changes(settings, entered) {
+  const changed = entered[":key"] ? { [entered[":key"]]: entered[":value"] } : {};
+  for (const { key, type, text } of settings) {
+    const now = type === "flag" ? String(key in entered) : entered[key];
+    if (now !== text) changed[key] = { flag: now === "true", number: Number(now), list: now.split("\n").filter(Boolean), text: now }[type];
+  }
+  return changed;
+}
+
+export async function configure(plugin, nodes) {
+  const from = nodes.includes(caller.node_id) ? caller.node_id : nodes[0];
+  const [described, values] = await Promise.all(["settings", "config"].map((part) => get(`/plugins/${from}/${plugin}/${part}`)));
+  const others = Object.keys(values).filter((key) => !described.some((each) => each.key === key));
+  const settings = [...described, ...others.map((key) => undescribed(key, values[key]))];
+  settings.forEach((each) => (each.text = [values[each.key] ?? each.defaults].flat().join("\n")));
+  const save = (entered) => inTurn(chosenNodes(entered, nodes), (node) => call("PUT", `/plugins/${node}/${plugin}/config`, changes(settings, entered)));
+  ask(t("{0}, as node {1} has it. What you change goes into its file.", plugin, from), "Save", save, [
+    nodeChoice(nodes),
+    settings.map((each) => [control(each), hint(each)]),
+    el("details", {}, el("summary", {}, t("Another key")), field(":key", "Key"), field(":value", "Value")),
+  ]);
+}

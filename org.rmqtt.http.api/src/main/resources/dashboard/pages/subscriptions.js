@@ -1,0 +1,21 @@
+// Who has subscribed to what, and on which nodes.
+import { get } from "/dashboard/api.js";
+import { field, search } from "/dashboard/forms.js";
+import { clientLink, heading, more, table } from "/dashboard/views.js";
+
+const LIMIT = 200;
+
+export async function subscriptions(query) {
+  const [rows, routes] = await Promise.all([
+    get("/subscriptions", { _limit: LIMIT, _match_topic: query.topic }),
+    get("/routes", { _limit: LIMIT, topic: query.topic }),
+  ]);
+  return [
+    search("subscriptions", query, field("topic", "Filters that match this topic", { value: query.topic })),
+    table(["Filter", "Client", "Node", "QoS", "Group"], rows.map((row) => [row.topic, clientLink(row.clientid), row.node_id, row.qos, row.share])),
+    more(rows.length >= LIMIT),
+    heading("Routes"),
+    table(["Filter", "Node"], routes.map((row) => [row.topic, row.node_id])),
+    more(routes.length >= LIMIT),
+  ];
+}

@@ -1,0 +1,234 @@
+package org.rmqtt.itest.plugins;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.HookServer;
+import org.rmqtt.itest.fixture.Peer;
+
+/** Tokens, alarms, traces and downloads through the API. */
+class OperationIT {
+    @TempDir
+    Path directory;
+
+    private static Api as(BrokerProcess broker, String token) {
+        return new Api(broker, "Authorization", "Bearer " + token);
+    }
+
+    private static String create(Api api, String scope) throws Exception {
+        return api.post("/tokens", json("{'name':'%s','scope':'%1$s','duration':'1d'}".formatted(scope)))
+                .object()
+                .get("token")
+                .getAsString();
+    }
+
+    private static String json(String text) {
+        return text.replace('\'', '"');
+    }
+
+    @Test
+    void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
+        try (ClusterNodes nodes = new ClusterNodes(directory, 3)
+                .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api']")
+                .startAll()) {
+            for (int node = 1; node <= 3; node++) {
+                Api open = new Api(nodes.node(node));
+                open.await("/brokers/" + node, answer -> answer.status() == 200);
+                assertThat(open.call(
+                                        "PUT",
+                                        "/plugins/" + node + "/rmqtt-http-api/config",
+                                        json("{'http_bearer_token':'set-by-api'}"))
+                                .status())
+                        .isEqualTo(200);
+            }
+            Api main = as(nodes.node(1), "set-by-api");
+            String operate = create(main, "operate");
+            assertThat(as(nodes.node(3), operate)
+                            .post("/mqtt/publish", json("{'topic':'t'}"))
+                            .status())
+                    .isEqualTo(200);
+            assertThat(as(nodes.node(3), operate)
+                            .call("PUT", "/nodes/1/drain", null)
+                            .status())
+                    .isEqualTo(403);
+
+            nodes.kill(3);
+            main.call("DELETE", "/tokens?name=operate", null);
+            String read = create(main, "read");
+            nodes.launch(3);
+            nodes.awaitUp(3);
+            Api reader = as(nodes.node(3), read);
+            reader.await("/tokens/own", answer -> answer.status() == 200);
+            assertThat(as(nodes.node(3), operate).get("/clients").status()).isEqualTo(401);
+            assertThat(new Api(nodes.node(3)).get("/clients").status()).isEqualTo(401);
+            for (JsonElement each : reader.get("").json().getAsJsonArray()) {
+                String method = each.getAsJsonObject().get("method").getAsString();
+                String path = each.getAsJsonObject()
+                        .get("path")
+                        .getAsString()
+                        .replace("/api/v1", "")
+                        .replaceAll("\\{.*?}", "1");
+                if (!method.equals("GET") && !path.equals("/acl/check")
+                        || path.matches("/(tokens|audit|traces/1|.*/config)")) {
+                    assertThat(reader.call(method, path, null).status())
+                            .as(method + path)
+                            .isEqualTo(403);
+                }
+            }
+            main.await("/audit", answer -> answer.text().contains(json("'node_id':3,'token':'operate'")));
+            assertThat(main.get("/audit").text() + nodes.node(1).output()).doesNotContain(read, operate, "set-by-api");
+        }
+    }
+
+    @Test
+    void theWebHookIsToldOfAlarms() throws Exception {
+        X509Bundle ending = new CertificateBuilder()
+                .subject("CN=localhost")
+                .setIsCertificateAuthority(true)
+                .notAfter(Instant.now().plus(Duration.ofDays(3)))
+                .buildSelfSigned();
+        Path pem = Files.writeString(
+                directory.resolve("ending.pem"), ending.getCertificatePEM() + ending.getPrivateKeyPEM());
+        try (HookServer server = new HookServer();
+                BrokerProcess broker = BrokerProcess.in(directory)
+                        .key("listener.tls.safe.addr", "'127.0.0.1:0'")
+                        .key("listener.tls.safe.cert", "'missing.pem'")
+                        .key("listener.tls.safe.key", "'" + pem + "'")
+                        .plugin(
+                                "rmqtt-web-hook",
+                                "urls = ['" + server.url("/")
+                                        + "']\nrule.alarm_raised = [{action = 'raised'}]\nrule.alarm_cleared = [{action = 'cleared'}]\n")
+                        .plugin("rmqtt-http-api", "metrics_sample_interval = '1s'")
+                        .start()) {
+            Api api = new Api(broker);
+            api.await("/alarms", answer -> answer.text().contains("missing.pem"));
+            broker.edit("missing.pem", pem.toString());
+            server.awaitEvent(
+                    "cleared", event -> event.get("text").getAsString().contains("listener tls.safe"));
+            server.awaitEvent(
+                    "raised", event -> event.get("text").getAsString().startsWith("the certificate of tls.safe ends"));
+            assertThat(api.get("/alarms").object().get("past").toString()).contains("missing.pem");
+        }
+    }
+
+    @Test
+    void aMessageIsExplainedAndADeniedOneIsTraced() throws Exception {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                        .plugin("rmqtt-http-api", "")
+                        .plugin("rmqtt-p2p-messaging", "")
+                        .plugin("rmqtt-acl", "rules = [['deny', 'all', 'publish', ['new/shut']], ['allow', 'all']]")
+                        .plugin(
+                                "rmqtt-topic-rewrite",
+                                "rules = [{action = 'publish', source_topic_filter = 'old/+', dest_topic = 'new/$1', regex = '^old/(.+)$'}]")
+                        .start();
+                Peer peer = Peer.of(5, "one").connect(broker.port())) {
+            Api api = new Api(broker);
+            peer.subscribe("new/a", 0);
+            assertThat(api.get("/topics/explain?clientid=x&topic=old/a").text())
+                    .contains(json("'topic':'new/a'"), json("'allowed':true"), json("'clientid':'one'"));
+            assertThat(api.get("/topics/explain?clientid=x&topic=old/shut").text())
+                    .contains(json("'allowed':false"), "rule 1");
+            assertThat(api.get("/topics/explain?clientid=x&topic=p2p/one/b").text())
+                    .contains(json("'clientid':'one'"));
+
+            String here = "/traces/"
+                    + api.post("/traces", json("{'ipaddr':'127.0.0.0/8'}"))
+                            .object()
+                            .get("trace")
+                            .getAsString();
+            String other = "/traces/"
+                    + api.post("/traces", json("{'ipaddr':'192.0.2.1'}"))
+                            .object()
+                            .get("trace")
+                            .getAsString();
+            peer.publish("free", 1, "x");
+            api.await(here, answer -> answer.text().contains("nobody subscribes"));
+            peer.publish("old/shut", 0, "x");
+            api.await(here, answer -> answer.text().contains("AccessDenied"));
+            assertThat(api.get(other).object().getAsJsonArray("events")).isEmpty();
+            api.await("/sessions/errors?clientid=one", answer -> answer.text().contains("PUBLISH to new/shut denied"));
+            for (int running = 2; running <= 8; running++) {
+                assertThat(api.post("/traces", json("{'topic':'#'}")).status()).isEqualTo(running < 8 ? 200 : 409);
+            }
+        }
+    }
+
+    private static Map<String, byte[]> unzip(BrokerProcess broker, String path) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(
+                        URI.create("http://127.0.0.1:" + broker.httpPort() + "/api/v1" + path))
+                .POST(HttpRequest.BodyPublishers.noBody())
+                .build();
+        Map<String, byte[]> files = new TreeMap<>();
+        try (ZipInputStream zip = new ZipInputStream(HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofInputStream())
+                .body())) {
+            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
+                files.put(entry.getName(), zip.readAllBytes());
+            }
+        }
+        return files;
+    }
+
+    @Test
+    void aBackUpCanBeRestoredAndDiagnosticsHaveNoSecret() throws Exception {
+        Path second = directory.resolve("second");
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                        .key("console.password", "'hush-1'")
+                        .plugin("rmqtt-http-api", "")
+                        .plugin("rmqtt-acl", "rules = [['allow', {user = 'u', password = 'hush-2'}], ['allow', 'all']]")
+                        .plugin("rmqtt-web-hook", "urls = ['file://" + directory + "/hush-3']\nhttp_timeout = '7s'")
+                        .start();
+                Peer away = Peer.of(4, "away").notClean().connect(broker.port())) {
+            away.subscribe("t", 1);
+            away.publish("t", 1, "hush-4");
+            assertThat(unzip(broker, "/diagnostics").values().stream()
+                            .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                            .collect(Collectors.joining()))
+                    .contains(json("'http_timeout': '7s'"), "RUNNABLE")
+                    .doesNotContain("hush-");
+            for (Map.Entry<String, byte[]> file : unzip(broker, "/backup").entrySet()) {
+                Path target = second.resolve("data").resolve(file.getKey());
+                Files.createDirectories(target.getParent());
+                Files.write(target, file.getValue());
+            }
+        }
+        try (BrokerProcess broker = BrokerProcess.in(second).start();
+                Peer back = Peer.of(4, "away").notClean().connect(broker.port())) {
+            assertThat(back.take().text()).isEqualTo("hush-4");
+        }
+    }
+
+    @Test
+    void theDashboardIsSmall() throws IOException {
+        try (Stream<Path> files =
+                Files.walk(BrokerProcess.root().resolve("org.rmqtt.http.api/target/classes/dashboard"))) {
+            assertThat(files.filter(Files::isRegularFile)
+                            .mapToLong(file -> file.toFile().length())
+                            .sum())
+                    .isBetween(100_000L, 300_000L);
+        }
+    }
+}
