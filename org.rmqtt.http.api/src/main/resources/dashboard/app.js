@@ -2,7 +2,7 @@
 // A page is a function from its query to its content; it may have `seconds` after which it is drawn anew, and `leave`.
 import { caller, get, may, token } from "/dashboard/api.js";
 import { el, fill } from "/dashboard/dom.js";
-import { button, field, form } from "/dashboard/forms.js";
+import { field, form } from "/dashboard/forms.js";
 import { menu, pages } from "/dashboard/menu.js";
 import { strip } from "/dashboard/pages/alarms.js";
 import { badge, link } from "/dashboard/views.js";
@@ -30,6 +30,7 @@ function drawMenu() {
   };
   const signOut = () => {
     pages[current].draw.leave?.();
+    clearTimeout(timer);
     token.set("");
     location.reload();
   };
@@ -46,7 +47,7 @@ function drawMenu() {
       menu.map((part) => el("div", { class: "part" }, Object.entries(part).map(entry))),
       el("a", { href: "/dashboard/api.html" }, t("Try the API")),
       el("select", { "aria-label": t("Language"), onchange: (event) => speak(event.target.value) }, languages),
-      Boolean(caller.name) && button("Sign out", signOut),
+      Boolean(caller.name) && el("button", { onclick: signOut }, t("Sign out")),
     ),
   );
 }

@@ -6,7 +6,7 @@ import { chosenNodes, configure, nodeChoice } from "/dashboard/pages/settings.js
 import { actions, badge, long, missing, table, warning } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
-const WITHOUT_KEYS = ["rmqtt-counter", "rmqtt-shared-subscription"];
+const WITHOUT_KEYS = ["rmqtt-counter", "rmqtt-session-storage-redis"];
 const TONES = { ACTIVE: "good", BUILT_IN: "good", STOPPED: "soft" };
 
 const answering = (rows) => rows.filter((row) => Array.isArray(row.plugins));

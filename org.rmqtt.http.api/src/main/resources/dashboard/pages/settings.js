@@ -45,6 +45,6 @@ export async function configure(plugin, nodes) {
   ask(t("{0}, as node {1} has it. What you change goes into its file.", plugin, from), "Save", save, [
     nodeChoice(nodes),
     settings.map((each) => [control(each), hint(each)]),
-    el("details", {}, el("summary", {}, t("Another key")), field(":key", "Key"), field(":value", "Value")),
+    el("details", { open: !settings.length }, el("summary", {}, t("Another key")), field(":key", "Key"), field(":value", "Value")),
   ]);
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Peer;
 
 /** {@code rmqttd shell} as an operator uses it: a process of its own that talks to a broker that runs. */
 class ShellIT {
@@ -170,5 +171,21 @@ class ShellIT {
                         "[{\"topic\":\"kept/$x\",\"qos\":0,\"bytes\":15,\"from\":\"shell\",\"payload\":\"it's {a} $b; #c\"}]");
         assertThat(shell("log", "level", "info", "--json"))
                 .isEqualTo(new Answer(0, "[{\"level\":\"info\",\"node\":1}]\n"));
+    }
+
+    @Test
+    void healthFailsWhileThereIsAnAlarm() throws Exception {
+        assertThat(shell("health").text()).contains("cannot tell");
+        shell("plugins", "start", "rmqtt-http-api");
+        try (Peer full = Peer.of(4, "full").notClean().connect(broker.port());
+                Peer sender = Peer.of(4, "sender").connect(broker.port())) {
+            full.subscribe("flood", 1);
+            for (int i = 0; i < 1200; i++) {
+                sender.publish("flood", 1, "x");
+            }
+            Answer answer = shell("health");
+            assertThat(answer.text()).contains("queue full → full");
+            assertThat(answer.code()).isEqualTo(1);
+        }
     }
 }

@@ -1,7 +1,9 @@
 package org.rmqtt.api.config;
 
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Knows what the keys of configuration files take, so that a value is checked before it is set. Thread-safe. */
@@ -54,5 +56,14 @@ public interface KeyCatalog {
         return entry.replaceAll(
                 "(?is)(\\b(?:pass|pw)\\w*[\"']?\\s*=\\s*)(?:\"{3}.*?\"{3}|'{3}.*?'{3}|\"(?:[^\"\\\\]++|\\\\.)*+\"|'[^']*'|[^,}\\s]+)",
                 "$1\"***\"");
+    }
+
+    /**
+     * The keys in the lists of tables of a plug-in, which Metatype cannot describe.
+     *
+     * @param present the keys that have values; their tables are described, or else the first one
+     */
+    default List<DeclaredKey> tableKeys(String plugin, Set<String> present) {
+        return List.of();
     }
 }

@@ -12,6 +12,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
 
 /** The keys of one bridge plug-in: reads its flat properties into tables, and says what is wrong with them. Immutable. */
@@ -106,6 +108,22 @@ public final class Schema {
             complete(bridges, findings);
         }
         return new Reading(bridges, findings);
+    }
+
+    /** The keys that have an effect in the first bridge, its first entry, and all tables that some paths are in. */
+    public List<DeclaredKey> declared(Set<String> paths) {
+        return Stream.concat(
+                        Stream.of("bridges.0.name", "bridges.0.entries.0.any"),
+                        paths.stream().sorted())
+                .flatMap(path -> beside(path).stream())
+                .distinct()
+                .flatMap(path -> {
+                    BridgeKey key = keys.get(path.replaceFirst("bridges\\.\\d+\\.(?:(entries\\.)\\d+\\.)?", "$1"));
+                    return key.whyUnused() != null || path.endsWith("*")
+                            ? Stream.empty()
+                            : Stream.of(new DeclaredKey(path, key.type(), key.absent(), ""));
+                })
+                .toList();
     }
 
     private static Object convert(String path, BridgeKey key, Object written, List<Finding> findings) {

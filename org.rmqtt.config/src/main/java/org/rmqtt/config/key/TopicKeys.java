@@ -1,6 +1,10 @@
 package org.rmqtt.config.key;
 
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.LongStream;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.topic.rule.AutoFilter;
 import org.rmqtt.topic.rule.RewriteRules;
@@ -44,5 +48,24 @@ public final class TopicKeys {
         } else if (plugin.equals(AUTO)) {
             AutoFilter.all(properties);
         }
+    }
+
+    /** The keys of the rules or subscriptions that some paths are in, and of one more. */
+    public static List<DeclaredKey> declared(String plugin, Set<String> paths) {
+        List<String> forms =
+                switch (plugin) {
+                    case REWRITE ->
+                        List.of("rules.#.action", "rules.#.source_topic_filter", "rules.#.dest_topic", "rules.#.regex");
+                    case AUTO -> List.of("subscribes.#.topic_filter", "subscribes.#.qos");
+                    default -> List.of();
+                };
+        long tables =
+                paths.stream().filter(path -> path.endsWith("topic_filter")).count();
+        return LongStream.rangeClosed(0, tables)
+                .boxed()
+                .flatMap(table -> forms.stream().map(form -> form.replace("#", table.toString())))
+                .map(path ->
+                        new DeclaredKey(path, SECTIONS.get(plugin).key(path).type(), null, ""))
+                .toList();
     }
 }

@@ -2,7 +2,9 @@ package org.rmqtt.config.sync;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.osgi.service.component.annotations.Component;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.bridge.settings.Schemas;
 import org.rmqtt.config.key.AclRules;
@@ -57,5 +59,10 @@ public final class PluginKeys implements KeyCatalog {
         if (BridgeKeys.has(plugin)) {
             Schemas.of(plugin).read(properties).usable();
         }
+    }
+
+    @Override
+    public List<DeclaredKey> tableKeys(String plugin, Set<String> present) {
+        return BridgeKeys.has(plugin) ? Schemas.of(plugin).declared(present) : TopicKeys.declared(plugin, present);
     }
 }

@@ -48,7 +48,8 @@ final class Audit {
     /**
      * Tells of a call that would change something; of those that may not, once a second.
      *
-     * @param body what was sent, if it was read, or null
+     * @param asked what was sent, if it was read, or null
+     * @param needed what its endpoint takes
      */
     void tell(HttpServletRequest request, Request asked, Scope needed, int status) {
         if (HARMLESS.contains(request.getMethod())) {

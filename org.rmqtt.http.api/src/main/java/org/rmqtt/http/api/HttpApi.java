@@ -220,7 +220,7 @@ public final class HttpApi implements ConfigurationListener {
         ClientErrors errors = new ClientErrors();
         new SessionSearch(fleet, runtime, executor).addTo(all);
         new DeliveryEndpoints(fleet, runtime, access, errors, executor).addTo(all);
-        new PluginForms(context, fleet, () -> metatypes).addTo(all);
+        new PluginForms(context, fleet, keys, () -> metatypes).addTo(all);
         new DiagnosticArchive(context, fleet, configurations).addTo(all);
         new BackupArchive(runtime.nodeId(), data.resolve("http-api-backup"), () -> backups).addTo(all);
         services.add(context.registerService(Alarms.class, alarms, null));

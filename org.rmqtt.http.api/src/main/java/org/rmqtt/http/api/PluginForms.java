@@ -6,16 +6,26 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.metatype.AttributeDefinition;
 import org.osgi.service.metatype.MetaTypeService;
 import org.osgi.service.metatype.ObjectClassDefinition;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.ValueType;
 
-/** The settings of a plug-in as its own bundle describes them for the Metatype service. */
-record PluginForms(BundleContext context, Fleet fleet, Supplier<MetaTypeService> metatypes) {
+/** The settings of a plug-in as its own bundle describes them for the Metatype service, and those of its lists of tables. */
+record PluginForms(BundleContext context, Fleet fleet, KeyCatalog keys, Supplier<MetaTypeService> metatypes) {
     void addTo(List<Endpoint> all) {
-        fleet.offerAtOnce("plugin.settings", with -> settings(with.get("plugin").getAsString()));
+        fleet.offer("plugin.settings", with -> {
+            String plugin = with.get("plugin").getAsString();
+            JsonArray rows = settings(plugin);
+            return fleet.ask(fleet.self(), "plugin.config", with).thenApply(values -> {
+                keys.tableKeys(plugin, values.getAsJsonObject().keySet()).forEach(key -> rows.add(show(key)));
+                return rows;
+            });
+        });
         all.add(new Endpoint(
                 "GET",
                 "/plugins/{id}/{plugin}/settings",
@@ -66,5 +76,27 @@ record PluginForms(BundleContext context, Fleet fleet, Supplier<MetaTypeService>
                 Objects.requireNonNullElse(key.getDefaultValue(), List.of()),
                 "options",
                 Objects.requireNonNullElse(key.getOptionValues(), List.of()));
+    }
+
+    private static JsonObject show(DeclaredKey key) {
+        boolean isList = key.type() instanceof ValueType.Texts || key.type() instanceof ValueType.Choices;
+        List<?> defaults = key.absent() instanceof List<?> some
+                ? some
+                : Stream.ofNullable(key.absent()).toList();
+        return Json.of(
+                "key",
+                key.name(),
+                "name",
+                key.name(),
+                "description",
+                key.type().allowed(),
+                "type",
+                isList ? "list" : key.absent() instanceof Boolean ? "flag" : "text",
+                "secret",
+                KeyCatalog.isSecret(key.name()),
+                "defaults",
+                defaults.stream().map(String::valueOf).toList(),
+                "options",
+                key.type() instanceof ValueType.OneOf one ? one.words() : List.of());
     }
 }

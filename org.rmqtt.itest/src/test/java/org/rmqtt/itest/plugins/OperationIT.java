@@ -11,6 +11,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,8 +19,8 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -223,12 +224,14 @@ class OperationIT {
 
     @Test
     void theDashboardIsSmall() throws IOException {
-        try (Stream<Path> files =
-                Files.walk(BrokerProcess.root().resolve("org.rmqtt.http.api/target/classes/dashboard"))) {
-            assertThat(files.filter(Files::isRegularFile)
-                            .mapToLong(file -> file.toFile().length())
+        try (DirectoryStream<Path> jars =
+                        Files.newDirectoryStream(BrokerProcess.root().resolve("org.rmqtt.http.api/target"), "*.jar");
+                ZipFile bundle = new ZipFile(jars.iterator().next().toFile())) {
+            assertThat(bundle.stream()
+                            .filter(file -> file.getName().startsWith("dashboard/"))
+                            .mapToLong(ZipEntry::getSize)
                             .sum())
-                    .isBetween(100_000L, 300_000L);
+                    .isBetween(150_000L, 300_000L);
         }
     }
 }
