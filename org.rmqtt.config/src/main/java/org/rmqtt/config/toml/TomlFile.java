@@ -111,6 +111,10 @@ public record TomlFile(String name, String text, Map<String, Object> values, Tom
     public TomlFile with(String path, Object value) {
         TomlFile changed = parse(name, places.with(path, TomlLiteral.of(value)));
         Map<String, Object> expected = new LinkedHashMap<>(values);
+        // a list with a table is no value of its own
+        expected.entrySet()
+                .removeIf(each ->
+                        path.startsWith(each.getKey() + ".0.") && List.of().equals(each.getValue()));
         expected.put(path, changed.values().get(path));
         if (!changed.values().containsKey(path) || !expected.equals(changed.values())) {
             throw new IllegalArgumentException(name + ": " + path + " cannot be set without touching another key");

@@ -3,6 +3,7 @@ package org.rmqtt.config.toml;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Where the values stand in the text of a TOML file. The library that reads the values does not tell; this finds their
@@ -22,6 +23,8 @@ public final class TomlText {
      */
     public record Entry(
             String path, String table, boolean inline, int line, int lineStart, int valueStart, int valueEnd) {}
+
+    private static final Pattern INDEX = Pattern.compile("\\.\\d+\\.");
 
     private final String text;
     private final String plain;
@@ -87,9 +90,35 @@ public final class TomlText {
                     + literal.replace("\n", lineEnd())
                     + text.substring(known.get().valueEnd());
         }
-        return relative(path)
-                .map(near -> insertBehind(near, path, literal))
+        return INDEX.matcher(path)
+                .results()
+                .filter(index -> lineOf(path.substring(0, index.end() - 1)) == 0)
+                .findFirst()
+                .flatMap(index ->
+                        withTable(path.substring(0, index.start()), path.substring(index.end()) + " = " + literal))
+                .or(() -> relative(path).map(near -> insertBehind(near, path, literal)))
                 .orElseGet(() -> insertInTopLevel(path + " = " + literal));
+    }
+
+    /** The text with one more table in a list, written as that list is; empty if the text has no such list. */
+    private Optional<String> withTable(String list, String first) {
+        Optional<Entry> inBrackets = find(list).filter(entry -> text.charAt(entry.valueStart()) == '[');
+        if (inBrackets.isPresent()) {
+            int close = inBrackets.get().valueEnd() - 1;
+            int end = close;
+            while (" \n#".indexOf(plain.charAt(end - 1)) >= 0) {
+                end--;
+            }
+            String comma = "[,".indexOf(plain.charAt(end - 1)) >= 0 ? "" : ",";
+            String added = text.charAt(close - 1) == '\n' ? "    { " + first + " }," + lineEnd() : " { " + first + " }";
+            return Optional.of(
+                    text.substring(0, end) + comma + text.substring(end, close) + added + text.substring(close));
+        }
+        String header = "[[" + INDEX.matcher(list).replaceAll(".") + "]]";
+        return entries.stream()
+                .filter(entry -> !entry.inline() && entry.table().startsWith(list + "."))
+                .reduce((one, next) -> next)
+                .map(last -> insertLineBehind(last.valueEnd(), lineEnd() + header + lineEnd() + first));
     }
 
     /** The last entry that shares the most with a path, in a table where the path can be written too. */

@@ -123,4 +123,21 @@ class TomlFileTest {
         assertThat(TomlFile.parse("f", "").with("b", 3).text()).isEqualTo("b = 3\n");
         assertThat(TomlFile.parse("f", "[t]\nc = 1\n").with("b.d", 3).text()).isEqualTo("b.d = 3\n[t]\nc = 1\n");
     }
+
+    @Test
+    void aListOfTablesGrowsInItsOwnForm() {
+        assertThat(TomlFile.parse("f", "r = [\n  # none\n]\n")
+                        .with("r.0.a", 1)
+                        .with("r.0.b", 2)
+                        .with("r.1.a", 3)
+                        .text())
+                .isEqualTo("r = [\n  # none\n    { a = 1, b = 2 },\n    { a = 3 },\n]\n");
+        assertThat(TomlFile.parse("f", "r = [{a = '#'}]").with("r.1.a", 2).text())
+                .isEqualTo("r = [{a = '#'}, { a = 2 }]");
+        assertThat(TomlFile.parse("f", "[[b]]\nn = 1\n[[b.e]]\nt = 1\n")
+                        .with("b.1.n", 2)
+                        .with("b.0.e.1.t", 3)
+                        .text())
+                .isEqualTo("[[b]]\nn = 1\n[[b.e]]\nt = 1\n\n[[b.e]]\nt = 3\n\n[[b]]\nn = 2\n");
+    }
 }
