@@ -62,6 +62,6 @@ abstract class TopicPlugin implements Readiness, PluginFigures {
 
     @Override
     public final Map<String, Long> counters() {
-        return Map.of("skipped", skipped.sum());
+        return Map.of(name.replace("rmqtt-", "").replace('-', '.') + ".skipped", skipped.sum());
     }
 }

@@ -63,6 +63,7 @@ class TopicPluginsIT {
             }
             wild.publish("me", 1, "m");
             assertThat(next(all)).isEqualTo("me=m");
+            assertThat(new Api(broker).get("/metrics").text()).contains("\"topic.rewrite.skipped\":3");
             new Api(broker).post("/mqtt/publish", "{\"topic\":\"old/api\",\"payload\":\"m\"}");
             assertThat(next(all)).isEqualTo("new/api=m");
 
