@@ -169,6 +169,8 @@ class ShellIT {
         assertThat(shell("--json", "retained", "#").text().strip())
                 .isEqualTo(
                         "[{\"topic\":\"kept/$x\",\"qos\":0,\"bytes\":15,\"from\":\"shell\",\"payload\":\"it's {a} $b; #c\"}]");
+        shell("publish", "-r", "kept/blank", "x ");
+        assertThat(shell("--json", "retained", "kept/blank").text()).contains("\"payload\":\"x \"");
         assertThat(shell("log", "level", "info", "--json"))
                 .isEqualTo(new Answer(0, "[{\"level\":\"info\",\"node\":1}]\n"));
     }

@@ -60,7 +60,7 @@ final class ShellSession {
                 context.getService(reference).createSession(InputStream.nullInputStream(), out, out)) {
             session.put("SCOPE", "rmqtt:*");
             for (String line = line(in); line != null; line = line(in)) {
-                out.print("" + END + execute(session, line.strip(), out));
+                out.print("" + END + execute(session, line, out));
                 out.flush();
             }
         } finally {
