@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.bridge.settings.Schema;
 import org.rmqtt.config.key.BridgeKeys;
@@ -31,14 +32,6 @@ import org.rmqtt.config.toml.TomlLiteral;
 
 /** Prints what each key of a configuration does here, and what is wrong. */
 public final class ConfigCheck {
-    /** Parts of the core that are plug-ins in RMQTT. */
-    private static final List<String> OF_THE_CORE =
-            List.of("rmqtt-counter", "rmqtt-retainer", "rmqtt-shared-subscription");
-
-    /** These run without being named. */
-    private static final List<String> UNLISTED =
-            List.of("rmqtt-acl", "rmqtt-ban", "rmqtt-http-api", "rmqtt-session-storage");
-
     private static final int FIRST_OVERRIDE = 3;
     private static final int SHOWN_CHARS = 100;
 
@@ -82,13 +75,14 @@ public final class ConfigCheck {
     private void read(Sources sources, List<String> bundled) {
         loaded = Loader.load(sources);
         Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
-        Set<String> started = new TreeSet<>(OF_THE_CORE);
-        started.addAll(UNLISTED);
+        Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
+        started.addAll(DefaultPlugins.FIRST);
+        started.addAll(DefaultPlugins.LATER);
         started.addAll(List.of((String[]) plugins.get("default_startups")));
         List.of((String[]) plugins.getOrDefault("disabled_default_startups", new String[0]))
                 .forEach(started::remove);
         Set<String> there = new TreeSet<>(bundled);
-        there.addAll(OF_THE_CORE);
+        there.addAll(DefaultPlugins.OF_THE_CORE);
 
         sources.main().forEach(file -> print(file, "", this::ofMain));
         sources.plugins()

@@ -6,24 +6,22 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.util.promise.Promise;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.broker.PluginView.State;
+import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.config.KeyCatalog;
 
 /**
  * Plug-ins of RMQTT whose work the core does itself and that can be switched off all the same: the core has a component for
  * each, which is enabled or disabled. They are on unless somebody says otherwise. Any thread.
  */
 final class CoreParts {
-    private static final Map<String, String> COMPONENTS = Map.of(
-            "rmqtt-retainer",
-            "org.rmqtt.retainer.available",
-            "rmqtt-shared-subscription",
-            "org.rmqtt.shared.subscription.available",
-            "rmqtt-counter",
-            "org.rmqtt.counter.available");
+    private static final Map<String, String> COMPONENTS = DefaultPlugins.OF_THE_CORE.stream()
+            .collect(Collectors.toMap(name -> name, name -> KeyCatalog.pid(name) + ".available"));
 
     private final ServiceComponentRuntime components;
     private Set<String> leftOut = Set.of();
@@ -49,7 +47,7 @@ final class CoreParts {
         if (component == null) {
             return false;
         }
-        for (ComponentDescriptionDTO part : descriptions(component)) {
+        for (ComponentDescriptionDTO part : descriptions(components.getComponentDescriptionDTOs(), component)) {
             await(on ? components.enableComponent(part) : components.disableComponent(part));
         }
         return true;
@@ -68,15 +66,17 @@ final class CoreParts {
     }
 
     List<PluginView> views() {
+        Collection<ComponentDescriptionDTO> all = components.getComponentDescriptionDTOs();
         return COMPONENTS.entrySet().stream()
-                .map(part -> descriptions(part.getValue()).stream().allMatch(components::isComponentEnabled)
+                .map(part -> descriptions(all, part.getValue()).stream().allMatch(components::isComponentEnabled)
                         ? new PluginView(part.getKey(), "", State.ACTIVE, "")
                         : new PluginView(part.getKey(), "", State.STOPPED, "switched off"))
                 .toList();
     }
 
-    private Collection<ComponentDescriptionDTO> descriptions(String component) {
-        return components.getComponentDescriptionDTOs().stream()
+    private static Collection<ComponentDescriptionDTO> descriptions(
+            Collection<ComponentDescriptionDTO> all, String component) {
+        return all.stream()
                 .filter(description -> component.equals(description.name))
                 .toList();
     }

@@ -31,6 +31,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginRegistry.PluginException;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.runtime.banner.Banner;
 import org.slf4j.Logger;
@@ -78,12 +79,6 @@ public final class PluginStarter {
         @Takes(value = Takes.Form.DURATION, from = "0", to = "1h", change = "start")
         String boot__timeout() default "60s";
     }
-
-    /** RMQTT starts these whatever the list says. */
-    private static final List<String> UNLISTED = List.of("rmqtt-http-api");
-
-    /** Started before clients can connect whatever the list says: what they left behind has to be there, and the rules. */
-    private static final List<String> FIRST = List.of("rmqtt-session-storage", "rmqtt-acl", "rmqtt-ban");
 
     /** What the first clients need is loaded when they connect, and that comes before what else there is to do. */
     private static final long FIRST_CLIENTS_MILLIS = 250;
@@ -157,13 +152,13 @@ public final class PluginStarter {
     @Modified
     void modified(Config config) {
         Set<String> disabled = Set.copyOf(List.of(config.disabled__default__startups()));
-        Set<String> listed = new LinkedHashSet<>(FIRST);
+        Set<String> listed = new LinkedHashSet<>(DefaultPlugins.FIRST);
         listed.addAll(List.of(config.default__startups()));
         listed.removeAll(disabled);
         listed.removeIf(plugins.parts()::has);
         plugins.parts().leaveOut(disabled);
         Set<String> now = new LinkedHashSet<>(listed);
-        UNLISTED.stream().filter(name -> !disabled.contains(name)).forEach(now::add);
+        DefaultPlugins.LATER.stream().filter(name -> !disabled.contains(name)).forEach(now::add);
         Set<String> before = wanted;
         wanted = now;
         plugins.ask(listed);
@@ -180,7 +175,7 @@ public final class PluginStarter {
             }
         }
         for (String name : before) {
-            if (!now.contains(name) && (!UNLISTED.contains(name) || plugins.has(name))) {
+            if (!now.contains(name) && (!DefaultPlugins.LATER.contains(name) || plugins.has(name))) {
                 attempt(() -> plugins.stop(name));
             }
         }

@@ -1,0 +1,18 @@
+package org.rmqtt.api.config;
+
+import java.util.List;
+
+/** The plug-ins that run without being in {@code plugins.default_startups}, unless they are disabled. */
+public final class DefaultPlugins {
+    /** The core does their work. */
+    public static final List<String> OF_THE_CORE =
+            List.of("rmqtt-counter", "rmqtt-retainer", "rmqtt-shared-subscription");
+
+    /** Started before clients can connect: what they left behind has to be there, and the rules. */
+    public static final List<String> FIRST = List.of("rmqtt-session-storage", "rmqtt-acl", "rmqtt-ban");
+
+    /** Started once the listeners are open. */
+    public static final List<String> LATER = List.of("rmqtt-http-api");
+
+    private DefaultPlugins() {}
+}
