@@ -1,5 +1,7 @@
 package org.rmqtt.api.event;
 
+import java.util.Locale;
+
 /** Why a message was not delivered to a client. */
 public enum DropReason {
     /** The client's queue was full. */
@@ -11,5 +13,10 @@ public enum DropReason {
     /** The session ended with it in the queue. */
     SESSION_ENDED,
     /** A plug-in or an authoriser refused it. */
-    REFUSED
+    REFUSED;
+
+    /** In words, such as {@code queue full}. */
+    public String text() {
+        return name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    }
 }

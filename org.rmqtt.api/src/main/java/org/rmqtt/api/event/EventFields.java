@@ -104,7 +104,7 @@ public final class EventFields {
         } else if (event instanceof BrokerEvent.MessageDropped e) {
             return client(nodeId, e.clientId(), e.client())
                     .message(e.message(), e.message().qos(), e.message().retain(), 0)
-                    .put("reason", e.reason().name().toLowerCase(Locale.ROOT).replace('_', ' '))
+                    .put("reason", e.reason().text())
                     .times(e.message(), e.timeMillis());
         }
         throw new IllegalArgumentException("no fields for " + event.getClass().getSimpleName());

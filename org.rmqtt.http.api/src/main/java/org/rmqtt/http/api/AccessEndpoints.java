@@ -51,7 +51,7 @@ final class AccessEndpoints {
                 "remove_user",
                 "Removes a user on all nodes",
                 List.of("username"),
-                request -> onAll("user.set", object("username", request.asked("username")))));
+                request -> onAll("user.set", Json.of("username", request.asked("username")))));
         all.add(new Endpoint(
                 "GET",
                 "/acl",
@@ -85,14 +85,8 @@ final class AccessEndpoints {
         all.add(new Endpoint("DELETE", "/bans", "lift_ban", "Lifts a ban", List.of("kind", "value"), this::lift));
     }
 
-    private static JsonObject object(String name, String value) {
-        JsonObject json = new JsonObject();
-        json.addProperty(name, value);
-        return json;
-    }
-
     private static JsonObject ofAcl() {
-        return object("plugin", "rmqtt-acl");
+        return Json.of("plugin", "rmqtt-acl");
     }
 
     private CompletionStage<Reply> onAll(String what, JsonObject with) {
@@ -105,7 +99,7 @@ final class AccessEndpoints {
                 .filter(user -> user.getKey().contains(part))
                 .limit(request.limit())
                 .map(user -> {
-                    JsonObject row = object("username", user.getKey());
+                    JsonObject row = Json.of("username", user.getKey());
                     row.addProperty("algorithm", user.getValue());
                     return row;
                 })
@@ -116,7 +110,7 @@ final class AccessEndpoints {
     private CompletionStage<Reply> setUser(Request request) {
         Body body = request.object();
         body.only(USER);
-        JsonObject with = object("username", body.required("username"));
+        JsonObject with = Json.of("username", body.required("username"));
         String password = body.required("password");
         with.addProperty("hash", AccessActions.checked(() -> actions.users().hash(password)));
         return onAll("user.set", with);
@@ -154,7 +148,7 @@ final class AccessEndpoints {
     }
 
     private static JsonObject show(Ban ban) {
-        JsonObject json = object("kind", ban.kind().word());
+        JsonObject json = Json.of("kind", ban.kind().word());
         json.addProperty("value", ban.value());
         json.addProperty("until", ban.untilMillis() == Ban.FOR_EVER ? null : Json.time(ban.untilMillis()));
         json.addProperty("reason", ban.reason());

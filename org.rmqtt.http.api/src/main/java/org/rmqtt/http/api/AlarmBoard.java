@@ -62,9 +62,9 @@ final class AlarmBoard implements Alarms {
                                     "node_count",
                                     nodes.answers().size(),
                                     "now",
-                                    nodes.newest("now", "since", request.maxRows()),
+                                    nodes.highest("now", "since", request.maxRows()),
                                     "past",
-                                    nodes.newest("past", "until", limit)));
+                                    nodes.highest("past", "until", limit)));
                 }));
     }
 

@@ -120,18 +120,11 @@ final class ClientEndpoints {
                         }
                     }
                 } else {
-                    rows.add(trouble(node, answer));
+                    rows.add(Gathered.trouble(node, answer));
                 }
             });
             return Reply.json(rows);
         });
-    }
-
-    private static JsonObject trouble(long node, Object answer) {
-        JsonObject row = new JsonObject();
-        row.addProperty("node_id", node);
-        row.addProperty("error", answer.toString());
-        return row;
     }
 
     /** How many have ended on all nodes; and where, and why, not all have. */
@@ -143,7 +136,7 @@ final class ClientEndpoints {
                 JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
                 count += own == null ? 0 : own.get("count").getAsLong();
                 if (own == null || own.has("error")) {
-                    troubles.add(trouble(
+                    troubles.add(Gathered.trouble(
                             answer.getKey(),
                             own == null ? answer.getValue() : own.get("error").getAsString()));
                 }

@@ -93,11 +93,13 @@ final class ClientQuery {
     private void like(JsonObject with, String name, Text text) {
         if (with.has(name)) {
             String wanted = with.get(name).getAsString().toLowerCase(Locale.ROOT);
-            tests.add(view -> {
-                String value = text.of(view);
-                return value != null && value.toLowerCase(Locale.ROOT).contains(wanted);
-            });
+            tests.add(view -> contains(text.of(view), wanted));
         }
+    }
+
+    /** Whether a value, which may be null, has a part that is given in lower case. */
+    static boolean contains(String value, String part) {
+        return value != null && value.toLowerCase(Locale.ROOT).contains(part);
     }
 
     private void range(JsonObject with, String name, ToLongFunction<ClientView> value) {
@@ -111,7 +113,7 @@ final class ClientQuery {
         }
     }
 
-    static String address(ClientView view) {
+    private static String address(ClientView view) {
         InetSocketAddress remote = view.client().connection().remote();
         return remote.getAddress() == null
                 ? remote.getHostString()

@@ -3,7 +3,6 @@ package org.rmqtt.http.api;
 import com.google.gson.JsonObject;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -39,12 +38,8 @@ record DeliveryEndpoints(
                 List.of("clientid", "limit"),
                 request -> fleet.gather(
                                 "drops", Json.of("clientid", request.text("clientid"), "limit", request.limit(ROWS)))
-                        .thenApply(nodes -> nodes.reply(
-                                "items",
-                                nodes.rows("items")
-                                        .sorted(Gathered.by("total").reversed())
-                                        .limit(request.limit(ROWS))
-                                        .toList()))));
+                        .thenApply(
+                                nodes -> nodes.reply("items", nodes.highest("items", "total", request.limit(ROWS))))));
         all.add(new Endpoint(
                 "GET",
                 "/sessions/errors",
@@ -52,7 +47,7 @@ record DeliveryEndpoints(
                 "Why a client was refused or disconnected of late",
                 List.of("clientid"),
                 request -> fleet.gather("client.errors", Json.of("clientid", request.asked("clientid")))
-                        .thenApply(nodes -> nodes.reply("items", nodes.newest("items", "ts", ROWS)))));
+                        .thenApply(nodes -> nodes.reply("items", nodes.highest("items", "ts", ROWS)))));
         all.add(new Endpoint(
                 "GET",
                 "/delayed",
@@ -80,9 +75,7 @@ record DeliveryEndpoints(
 
     private JsonObject show(DropView view) {
         Map<String, Long> reasons = new TreeMap<>();
-        view.counts()
-                .forEach((reason, count) ->
-                        reasons.put(reason.name().toLowerCase(Locale.ROOT).replace('_', ' '), count));
+        view.counts().forEach((reason, count) -> reasons.put(reason.text(), count));
         return Json.of(
                 "clientid",
                 view.clientId(),

@@ -23,9 +23,9 @@ record Gathered(Map<Long, Object> answers) {
         return each(field).mapToLong(JsonElement::getAsLong).sum();
     }
 
-    /** The rows with the highest times first. */
-    List<JsonObject> newest(String field, String time, int limit) {
-        return rows(field).sorted(by(time).reversed()).limit(limit).toList();
+    /** The rows with the highest of some number first. */
+    List<JsonObject> highest(String field, String number, int limit) {
+        return rows(field).sorted(by(number).reversed()).limit(limit).toList();
     }
 
     static Comparator<JsonObject> by(String number) {
@@ -37,11 +37,16 @@ record Gathered(Map<Long, Object> answers) {
         JsonArray errors = new JsonArray();
         answers.forEach((node, answer) -> {
             if (answer instanceof String why) {
-                errors.add(Json.of("node_id", node, "error", why));
+                errors.add(trouble(node, why));
             }
         });
         JsonObject json = Json.of(pairs);
         json.add("errors", errors);
         return Reply.json(json);
+    }
+
+    /** The row of a node that has not answered. */
+    static JsonObject trouble(long node, Object why) {
+        return Json.of("node_id", node, "error", why.toString());
     }
 }

@@ -63,7 +63,7 @@ final class Health {
         return json;
     }
 
-    private List<String> troubles(String subject, ClusterView cluster) {
+    List<String> troubles(String subject, ClusterView cluster) {
         return switch (subject) {
             case "cluster" -> cluster(cluster);
             case "listeners" -> listeners();

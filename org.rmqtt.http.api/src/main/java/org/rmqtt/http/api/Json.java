@@ -16,6 +16,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
+import java.util.Base64;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -88,5 +90,11 @@ final class Json {
     /** The objects of an array. */
     static Stream<JsonObject> rows(JsonElement array) {
         return array.getAsJsonArray().asList().stream().map(JsonElement::getAsJsonObject);
+    }
+
+    /** The beginning of a payload. */
+    static String base64(byte[] payload, int mostBytes) {
+        return Base64.getEncoder()
+                .encodeToString(payload.length > mostBytes ? Arrays.copyOf(payload, mostBytes) : payload);
     }
 }

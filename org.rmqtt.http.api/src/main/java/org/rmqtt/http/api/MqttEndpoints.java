@@ -4,7 +4,6 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -93,9 +92,7 @@ final class MqttEndpoints {
         publish.addProperty("topic", message.topic());
         publish.addProperty("qos", message.qos().value());
         publish.addProperty("retain", true);
-        publish.addProperty(
-                "payload",
-                Base64.getEncoder().encodeToString(Arrays.copyOf(payload, Math.min(payload.length, mostBytes))));
+        publish.addProperty("payload", Json.base64(payload, mostBytes));
         publish.addProperty("bytes", payload.length);
         publish.addProperty("create_time", message.createdMillis());
         JsonObject from = new JsonObject();

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.connection.ListenerInfo;
@@ -40,15 +41,11 @@ record NodeWatch(
 
     List<Finding> look() {
         List<Finding> found = new ArrayList<>();
-        for (String subject : Health.subjects()) {
-            List<String> troubles = soon(health.troubles(subject), null);
-            if (troubles == null) {
-                found.add(new Finding("busy", "", "the node is too busy to say how it is"));
-                break;
-            }
-            if (!troubles.isEmpty()) {
-                found.add(new Finding(subject, "", String.join("; ", troubles)));
-            }
+        ClusterView cluster = soon(runtime.cluster(), null);
+        if (cluster == null) {
+            found.add(new Finding("busy", "", "the node is too busy to say how it is"));
+        } else {
+            found.addAll(troubles(cluster));
         }
         disk(dataDir.toFile().getUsableSpace(), dataDir.toFile().getTotalSpace())
                 .ifPresent(found::add);
@@ -67,6 +64,17 @@ record NodeWatch(
                         "bridge",
                         bridge.plugin() + "/" + bridge.name(),
                         "bridge " + bridge.name() + " is down: " + bridge.lastError())));
+        return found;
+    }
+
+    private List<Finding> troubles(ClusterView cluster) {
+        List<Finding> found = new ArrayList<>();
+        for (String subject : Health.subjects()) {
+            List<String> troubles = health.troubles(subject, cluster);
+            if (!troubles.isEmpty()) {
+                found.add(new Finding(subject, "", String.join("; ", troubles)));
+            }
+        }
         return found;
     }
 

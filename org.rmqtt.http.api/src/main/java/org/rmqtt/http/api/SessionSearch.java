@@ -113,13 +113,9 @@ record SessionSearch(Fleet fleet, BrokerRuntime runtime, Executor executor) {
                 .and(view -> listener == null
                         || listener.equals(view.client().connection().listener()))
                 .and(view -> persistent.isJsonNull() || persistent.getAsBoolean() == (view.expirySeconds() > 0))
-                .and(view -> has(view.client().clientId(), text)
-                        || has(view.client().username(), text)
-                        || has(view.client().connection().remoteText(), text));
-    }
-
-    private static boolean has(String value, String part) {
-        return value != null && value.toLowerCase(Locale.ROOT).contains(part);
+                .and(view -> ClientQuery.contains(view.client().clientId(), text)
+                        || ClientQuery.contains(view.client().username(), text)
+                        || ClientQuery.contains(view.client().connection().remoteText(), text));
     }
 
     private CompletionStage<JsonObject> own(JsonObject with) {

@@ -58,7 +58,7 @@ record TokenEndpoints(Fleet fleet, Tokens tokens, RecentRows audit) {
                 "What was changed through the API of any node, the newest first",
                 List.of("limit"),
                 request -> fleet.gather("audit", Json.of("limit", request.limit()))
-                        .thenApply(nodes -> nodes.reply("items", nodes.newest("items", "ts", request.limit())))));
+                        .thenApply(nodes -> nodes.reply("items", nodes.highest("items", "ts", request.limit())))));
     }
 
     private JsonArray list() {

@@ -2,8 +2,6 @@ package org.rmqtt.http.api;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -40,7 +38,7 @@ final class TraceEvents implements Traces.Sink {
                 "bytes",
                 payload.length,
                 "payload",
-                Base64.getEncoder().encodeToString(Arrays.copyOf(payload, Math.min(payload.length, PAYLOAD_BYTES))));
+                Json.base64(payload, PAYLOAD_BYTES));
     }
 
     static String cut(String text) {
@@ -76,8 +74,8 @@ final class TraceEvents implements Traces.Sink {
         if (event instanceof BrokerEvent.MessagePublished e) {
             return e.hasSubscribers() ? "" : "nobody subscribes";
         }
-        if (event instanceof BrokerEvent.OfMessage && !(event instanceof BrokerEvent.MessageDropped)) {
-            return "";
+        if (event instanceof BrokerEvent.OfMessage) {
+            return event instanceof BrokerEvent.MessageDropped e ? e.reason().text() : "";
         }
         Map<String, Object> fields = EventFields.of(node, event);
         return Stream.of("reason", "conn_ack", "ipaddress")
