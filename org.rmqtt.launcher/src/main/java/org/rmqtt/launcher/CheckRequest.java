@@ -13,7 +13,7 @@ import java.util.Optional;
 import java.util.jar.JarInputStream;
 
 /** {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing. */
-record CheckRequest(CommandLineOptions node) implements Request {
+record CheckRequest(CommandLineOptions node) implements ToolRequest {
     private static final String TOOL = "org.rmqtt.config.check.ConfigCheck";
 
     @Override

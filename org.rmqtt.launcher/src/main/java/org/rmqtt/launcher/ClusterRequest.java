@@ -15,7 +15,7 @@ import java.util.UUID;
  * @param verb what is to be done
  * @param argument with what, or empty
  */
-record ClusterRequest(String verb, String argument) implements Request {
+record ClusterRequest(String verb, String argument) implements ToolRequest {
     private static final long POLL_MILLIS = 50;
     private static final long TAKEN_MILLIS = 10_000;
     private static final long ANSWERED_MILLIS = 600_000;

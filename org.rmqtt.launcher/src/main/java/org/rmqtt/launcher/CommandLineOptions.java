@@ -24,7 +24,12 @@ import picocli.CommandLine.ParseResult;
  * @param exitCode the code to exit with at once, or -1 to go on
  */
 record CommandLineOptions(
-        Path configFile, Path dataDir, Path pluginsDir, Map<String, String> overrides, Request request, int exitCode) {
+        Path configFile,
+        Path dataDir,
+        Path pluginsDir,
+        Map<String, String> overrides,
+        ToolRequest request,
+        int exitCode) {
 
     private static final int USAGE_ERROR = 2;
 
@@ -67,7 +72,7 @@ record CommandLineOptions(
         return new CommandLineOptions(null, null, null, Map.of(), null, code);
     }
 
-    private static Request request(ParseResult result) {
+    private static ToolRequest request(ParseResult result) {
         String name = result.commandSpec().name();
         CommandSpec parent = result.commandSpec().parent();
         if (parent != null && parent.name().equals("store")) {
@@ -100,7 +105,7 @@ record CommandLineOptions(
         };
     }
 
-    private static CommandLineOptions read(ParseResult result, Request request) {
+    private static CommandLineOptions read(ParseResult result, ToolRequest request) {
         Map<String, String> overrides = new LinkedHashMap<>();
         if (result.hasMatchedOption("--id")) {
             int id = result.matchedOptionValue("--id", 0);

@@ -48,7 +48,7 @@ final class FirstClasses {
 
     /** Begins to load those that are written down. */
     FirstClasses begin() {
-        thread = Ahead.begin("rmqtt-classes", this::load);
+        thread = Preloader.begin("rmqtt-classes", this::load);
         return this;
     }
 

@@ -41,7 +41,7 @@ public final class Main {
         NodeDirectories directories = NodeDirectories.of(options);
         directories.prepare();
         LogSetup.begin();
-        Ahead.begin("rmqtt-ahead", Ahead::setUpLibrary);
+        Preloader.begin("rmqtt-ahead", Preloader::setUpLibrary);
         StartLog.begin();
         Path bundles = BundleStore.prepare(directories.dataDir());
         try (Server server = new Server(options, directories)) {

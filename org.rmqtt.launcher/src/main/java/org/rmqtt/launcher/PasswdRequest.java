@@ -9,7 +9,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** {@code rmqttd passwd}: changes a password file, whether a node runs or not. The plug-in's own classes do it. */
-record PasswdRequest(Path file, String user, boolean deletes) implements Request {
+record PasswdRequest(Path file, String user, boolean deletes) implements ToolRequest {
     static CommandSpec spec() {
         CommandSpec spec = CommandSpec.create().name("passwd");
         spec.usageMessage()

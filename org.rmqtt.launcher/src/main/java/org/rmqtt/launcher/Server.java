@@ -123,7 +123,7 @@ final class Server implements AutoCloseable {
                 return;
             }
             // or the next start would do it, which somebody waits for
-            Folders.delete(cache);
+            FolderTrees.delete(cache);
         } catch (IOException e) {
             LOG.debug("the next start deletes what the framework has left", e);
         } catch (BundleException e) {

@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param command the one command, or an empty string for those of the standard input
  * @param options what goes before each command
  */
-record ShellRequest(String command, String options) implements Request {
+record ShellRequest(String command, String options) implements ToolRequest {
     private static final int END = 4;
     private static final int FAILED = 1;
     private static final int WRONG = 2;

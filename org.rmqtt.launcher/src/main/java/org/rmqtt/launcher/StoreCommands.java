@@ -70,7 +70,7 @@ final class StoreCommands {
                 .build();
     }
 
-    static Request request(ParseResult result) {
+    static ToolRequest request(ParseResult result) {
         String name = result.commandSpec().name();
         Path folder = result.matchedPositionalValue(0, null);
         if (name.equals(BACKUP)) {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param arguments the command, the folder and perhaps a file
  */
-record StoreRequest(List<String> arguments) implements Request {
+record StoreRequest(List<String> arguments) implements ToolRequest {
     private static final String TOOL = "org.rmqtt.session.storage.tool.StoreTool";
 
     /** The plug-in and what the tool uses. */

@@ -34,7 +34,7 @@ final class Exporter implements AutoCloseable {
 
     private final OtlpSettings settings;
     private final Supplier<Collection<MetricData>> figures;
-    private final Tally tally;
+    private final ExportFigures tally;
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "rmqtt-opentelemetry");
         thread.setDaemon(true);
@@ -49,7 +49,7 @@ final class Exporter implements AutoCloseable {
     private long sayRejectedAt = System.nanoTime();
 
     /** Begins at once. */
-    Exporter(OtlpSettings settings, Supplier<Collection<MetricData>> figures, Tally tally) {
+    Exporter(OtlpSettings settings, Supplier<Collection<MetricData>> figures, ExportFigures tally) {
         this.settings = settings;
         this.figures = figures;
         this.tally = tally;

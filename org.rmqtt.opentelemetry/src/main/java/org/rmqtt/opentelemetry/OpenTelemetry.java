@@ -82,7 +82,7 @@ public final class OpenTelemetry implements PluginFigures {
     }
 
     private final BrokerRuntime runtime;
-    private final Tally tally = new Tally();
+    private final ExportFigures tally = new ExportFigures();
     private final List<PluginFigures> figuresOfPlugins = new CopyOnWriteArrayList<>();
     private final Snapshot snapshot;
     private Exporter exporter;

@@ -63,7 +63,7 @@ public final class AllNodes {
         network.set(fresh);
         fresh.answer(SUBJECT, question -> {
             String[] words = new String(question.bytes(), StandardCharsets.UTF_8).split(" ", 2);
-            return Table.GSON.toJson(here(words[0], words[1])).getBytes(StandardCharsets.UTF_8);
+            return TextTable.GSON.toJson(here(words[0], words[1])).getBytes(StandardCharsets.UTF_8);
         });
     }
 
@@ -73,18 +73,19 @@ public final class AllNodes {
     }
 
     /** The rows of this node, then those of the others. */
-    Table ask(CommandSession session, String what, String with) {
-        Table all = here(what, with);
+    TextTable ask(CommandSession session, String what, String with) {
+        TextTable all = here(what, with);
         PeerNetwork peers = network.get();
         if (peers != null && all.hasHeads() && !Boolean.TRUE.equals(session.get(LOCAL))) {
-            List<CompletableFuture<Table>> answers = peers.peers().stream()
+            List<CompletableFuture<TextTable>> answers = peers.peers().stream()
                     .filter(node -> node != runtime.nodeId())
                     .sorted()
                     .map(node -> peers.ask(node, SUBJECT, (what + " " + with).getBytes(StandardCharsets.UTF_8))
                             .toCompletableFuture()
                             .orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS)
                             .handle((answer, failure) -> failure == null
-                                    ? Table.GSON.fromJson(new String(answer, StandardCharsets.UTF_8), Table.class)
+                                    ? TextTable.GSON.fromJson(
+                                            new String(answer, StandardCharsets.UTF_8), TextTable.class)
                                     : failed("node " + node + " does not answer")))
                     .toList();
             answers.forEach(answer -> all.add(answer.join()));
@@ -92,13 +93,13 @@ public final class AllNodes {
         return all;
     }
 
-    private static Table failed(String why) {
-        Table table = new Table();
+    private static TextTable failed(String why) {
+        TextTable table = new TextTable();
         table.troubles().add(why);
         return table;
     }
 
-    private Table here(String what, String with) {
+    private TextTable here(String what, String with) {
         try {
             return switch (what) {
                 case "clients" -> clients(with);
@@ -117,8 +118,8 @@ public final class AllNodes {
         }
     }
 
-    private Table clients(String part) throws InterruptedException, TimeoutException {
-        Table table = new Table(
+    private TextTable clients(String part) throws InterruptedException, TimeoutException {
+        TextTable table = new TextTable(
                 "client", "state", "address", "version", "user", "subscriptions", "queue", "inflight", "node");
         Commands.await(runtime.clients(view -> view.client().clientId().contains(part), Commands.MAX_ROWS)).stream()
                 .sorted(Comparator.comparing(view -> view.client().clientId()))
@@ -135,21 +136,21 @@ public final class AllNodes {
         return table;
     }
 
-    private Table plugins() {
-        Table table = new Table("plug-in", "state", "version", "detail", "node");
+    private TextTable plugins() {
+        TextTable table = new TextTable("plug-in", "state", "version", "detail", "node");
         plugins.plugins()
                 .forEach(view -> table.row(view.name(), view.state(), view.version(), view.detail(), runtime.nodeId()));
         return table;
     }
 
-    private Table figures(Map<String, Long> figures) {
-        Table table = new Table("name", "value", "node");
+    private TextTable figures(Map<String, Long> figures) {
+        TextTable table = new TextTable("name", "value", "node");
         figures.forEach((name, value) -> table.row(name, value, runtime.nodeId()));
         return table;
     }
 
-    private Table health() {
-        Table table = new Table("state", "detail", "node");
+    private TextTable health() {
+        TextTable table = new TextTable("state", "detail", "node");
         Alarms board = alarms;
         List<Alarm> found = board == null ? List.of() : board.look();
         found.forEach(alarm -> table.row(alarm.kind(), alarm.text(), runtime.nodeId()));
@@ -165,7 +166,7 @@ public final class AllNodes {
         return table;
     }
 
-    private Table level(String wanted) throws IOException {
+    private TextTable level(String wanted) throws IOException {
         Configuration configuration = configurations.getConfiguration(Commands.LOG_PID, "?");
         Dictionary<String, Object> properties =
                 Objects.requireNonNullElse(configuration.getProperties(), new Hashtable<>());
@@ -173,7 +174,7 @@ public final class AllNodes {
             properties.put("level", wanted);
             configuration.update(properties);
         }
-        Table table = new Table("level", "node");
+        TextTable table = new TextTable("level", "node");
         table.row(Objects.requireNonNullElse(properties.get("level"), "info"), runtime.nodeId());
         return table;
     }

@@ -30,7 +30,7 @@ public final class BanCommands {
     /** Lists. */
     @Descriptor("the bans that hold now, the newest first")
     public Object bans() {
-        Table table = new Table("kind", "value", "lasts", "reason");
+        TextTable table = new TextTable("kind", "value", "lasts", "reason");
         bans.all().stream()
                 .limit(Commands.MAX_ROWS)
                 .forEach(ban -> table.row(ban.kind().word(), ban.value(), ban.end(), ban.reason()));

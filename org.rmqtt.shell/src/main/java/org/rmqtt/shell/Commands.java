@@ -117,7 +117,7 @@ public final class Commands {
         if (!Topics.isValidFilter(filter)) {
             throw new UsageException(filter + " is no topic filter");
         }
-        Table table = new Table("topic", "QoS", "bytes", "from", "payload");
+        TextTable table = new TextTable("topic", "QoS", "bytes", "from", "payload");
         for (Message message : runtime.retained(filter, 0, MAX_ROWS)) {
             byte[] payload = message.payload();
             table.row(
@@ -135,7 +135,7 @@ public final class Commands {
     public Object subs(@Descriptor("a client identifier; none: all") String... clientId)
             throws InterruptedException, TimeoutException {
         String wanted = String.join(" ", clientId);
-        Table table = new Table("client", "filter", "QoS", "node");
+        TextTable table = new TextTable("client", "filter", "QoS", "node");
         await(wanted.isEmpty() ? runtime.routes(route -> true, MAX_ROWS) : runtime.subscriptions(wanted))
                 .forEach(route -> table.row(
                         route.clientId(), route.text(), route.options().qos().value(), route.nodeId()));
@@ -147,7 +147,7 @@ public final class Commands {
     public Object routes(@Descriptor("a topic name; none: all filters") String... topic)
             throws InterruptedException, TimeoutException {
         String wanted = String.join(" ", topic);
-        Table table = new Table("filter", "client", "node", "state", "as");
+        TextTable table = new TextTable("filter", "client", "node", "state", "as");
         await(runtime.routes(route -> wanted.isEmpty() || matches(route, wanted), MAX_ROWS))
                 .forEach(route -> table.row(
                         route.filter(),
@@ -166,7 +166,7 @@ public final class Commands {
     @Descriptor("the cluster as this node sees it")
     public Object cluster() throws InterruptedException, TimeoutException {
         ClusterView view = await(runtime.cluster());
-        Table table = new Table("what", "value");
+        TextTable table = new TextTable("what", "value");
         table.row("node", view.nodeId());
         table.row("is", view.member() ? "a member" : "alone");
         table.row("nodes up", view.nodes());

@@ -74,20 +74,20 @@ final class ShellSession {
         session.put(AllNodes.LOCAL, options.contains("--local"));
         try {
             Object result = session.execute(OPTIONS.matcher(line).replaceAll(""));
-            if (result instanceof Table table) {
+            if (result instanceof TextTable table) {
                 out.println(isJson ? table.json() : table);
                 table.troubles().forEach(trouble -> out.println(ERRORS + trouble));
                 return table.troubles().isEmpty() ? 0 : 1;
             }
             if (result != null) {
                 String text = session.format(result, Converter.INSPECT).toString();
-                out.println(isJson ? Table.GSON.toJson(Map.of("result", text)) : text);
+                out.println(isJson ? TextTable.GSON.toJson(Map.of("result", text)) : text);
             }
             return 0;
         } catch (Exception e) {
             String why = e.getMessage() == null ? e.toString() : e.getMessage();
             boolean isUnfit = why.startsWith("Cannot coerce");
-            out.println(ERRORS + (isUnfit ? "these arguments do not fit the command" : Table.printable(why)));
+            out.println(ERRORS + (isUnfit ? "these arguments do not fit the command" : TextTable.printable(why)));
             // Gogo does not export the classes of its own complaints
             boolean isOfGogo = e.getClass().getName().startsWith(BUNDLES);
             return e instanceof UsageException || isUnfit || isOfGogo ? 2 : 1;

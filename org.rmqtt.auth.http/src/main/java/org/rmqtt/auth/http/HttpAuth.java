@@ -57,7 +57,7 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
     /** The HTTP client looks names up on these, which must not delay a deadline. */
     private final Executor exchanges = SlowChecks.threads(NAME + "-exchange", 4);
 
-    private final Tally tally = new Tally();
+    private final AuthFigures tally = new AuthFigures();
 
     /** Null until there have been settings that can be used. */
     private volatile Setup setup;

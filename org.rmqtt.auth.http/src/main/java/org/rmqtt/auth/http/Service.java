@@ -47,7 +47,7 @@ final class Service {
     private final HttpClient http;
     private final HttpConfig config;
     private final ScheduledExecutorService thread;
-    private final Tally tally;
+    private final AuthFigures tally;
     private final Duration timeout;
     private final Duration firstPause;
     private final CircuitBreaker breaker;
@@ -81,7 +81,7 @@ final class Service {
         }
     }
 
-    Service(RequestForm form, HttpClient http, HttpConfig config, ScheduledExecutorService thread, Tally tally) {
+    Service(RequestForm form, HttpClient http, HttpConfig config, ScheduledExecutorService thread, AuthFigures tally) {
         this.form = form;
         this.http = http;
         this.config = config;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.rmqtt.bench.load.Folders;
+import org.rmqtt.bench.load.ProcessFolders;
 
 /** Some brokers of this build in a temporary folder, as one cluster or each alone; gone when it is closed. */
 final class BenchCluster implements AutoCloseable {
@@ -135,6 +135,6 @@ final class BenchCluster implements AutoCloseable {
         for (BenchNode node : nodes) {
             node.kill();
         }
-        Folders.delete(folder);
+        ProcessFolders.delete(folder);
     }
 }

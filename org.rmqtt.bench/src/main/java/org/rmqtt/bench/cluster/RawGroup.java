@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.HdrHistogram.Histogram;
-import org.rmqtt.bench.load.Folders;
+import org.rmqtt.bench.load.ProcessFolders;
 
 /** Three processes with a bare Ratis group. */
 final class RawGroup implements AutoCloseable {
@@ -77,6 +77,6 @@ final class RawGroup implements AutoCloseable {
         for (Process process : processes) {
             BenchNode.end(process);
         }
-        Folders.delete(folder);
+        ProcessFolders.delete(folder);
     }
 }

@@ -17,8 +17,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import org.rmqtt.bench.load.BrokerCpu;
 import org.rmqtt.bench.load.DurableLoad;
-import org.rmqtt.bench.load.Folders;
 import org.rmqtt.bench.load.LoadSettings;
+import org.rmqtt.bench.load.ProcessFolders;
 
 /** What a bridge costs beside a persistent session, and what one to a dead server does to local clients. */
 final class BridgeWorkloads {
@@ -31,12 +31,12 @@ final class BridgeWorkloads {
 
     private BridgeWorkloads() {}
 
-    private static DurableLoad load(Broker.Running broker, int sessions) throws IOException {
+    private static DurableLoad load(BrokerUnderTest.Running broker, int sessions) throws IOException {
         return DurableWorkloads.load(broker, sessions, PUBLISHERS);
     }
 
     /** To a second broker of ours, by MQTT 5.0. */
-    static Map<String, Double> mqtt(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> mqtt(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         Path folder = Files.createTempDirectory(broker.broker().folder(), "far");
         Files.writeString(
                 folder.resolve("far.toml"),
@@ -52,7 +52,7 @@ final class BridgeWorkloads {
     }
 
     /** To the Kafka that {@code .ci/servers kafka} has fetched, with all headers. */
-    static Map<String, Double> kafka(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> kafka(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         Path jars = Path.of(
                 System.getenv().getOrDefault("TEST_SERVERS", System.getenv("HOME") + "/.cache/rmqtt-servers"), "kafka");
         if (!Files.isDirectory(jars)) {
@@ -100,7 +100,7 @@ log.dirs=data
                 "servers",
                 warmUp,
                 seconds);
-        Folders.delete(folder);
+        ProcessFolders.delete(folder);
         return figures;
     }
 
@@ -113,7 +113,7 @@ log.dirs=data
     }
 
     private static Map<String, Double> compare(
-            Broker.Running broker, Process far, String kind, String serverKey, int warmUp, int seconds)
+            BrokerUnderTest.Running broker, Process far, String kind, String serverKey, int warmUp, int seconds)
             throws IOException {
         double bridged;
         try (DurableLoad load = load(broker, 0)) {
@@ -138,7 +138,7 @@ log.dirs=data
     }
 
     /** Until the other side has all. */
-    private static double bridged(Broker.Running broker, DurableLoad load, int seconds) throws IOException {
+    private static double bridged(BrokerUnderTest.Running broker, DurableLoad load, int seconds) throws IOException {
         BrokerCpu cpu = new BrokerCpu(List.of(broker.pid()));
         double cpuBefore = cpu.seconds();
         long before = load.acknowledgements();
@@ -147,14 +147,14 @@ log.dirs=data
         return (load.acknowledgements() - before) / (cpu.seconds() - cpuBefore);
     }
 
-    private static double stored(Broker.Running broker, int seconds) throws IOException {
+    private static double stored(BrokerUnderTest.Running broker, int seconds) throws IOException {
         try (DurableLoad load = load(broker, PUBLISHERS)) {
             return 1 / (1 / load.publish(PUBLISHERS, MILLION, seconds) + 1 / load.drain());
         }
     }
 
     /** Beside the same flood, without a bridge and with one. */
-    static Map<String, Double> dead(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> dead(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (DurableLoad load = load(broker, 0)) {
             double without = beside(broker, load, warmUp, seconds, figures);
@@ -169,7 +169,7 @@ log.dirs=data
     }
 
     private static double beside(
-            Broker.Running broker, DurableLoad load, int warmUp, int seconds, Map<String, Double> figures)
+            BrokerUnderTest.Running broker, DurableLoad load, int warmUp, int seconds, Map<String, Double> figures)
             throws IOException {
         CompletableFuture<Double> flood = CompletableFuture.supplyAsync(() -> {
             try {
@@ -186,13 +186,14 @@ log.dirs=data
         return nanos / 1e6;
     }
 
-    private static Path file(Broker.Running broker, String kind) {
+    private static Path file(BrokerUnderTest.Running broker, String kind) {
         return broker.broker()
                 .folder()
                 .resolve(broker.broker().name() + "/plugins/rmqtt-bridge-egress-" + kind + ".toml");
     }
 
-    private static void begin(Broker.Running broker, String kind, String serverKey, DurableLoad load, String state)
+    private static void begin(
+            BrokerUnderTest.Running broker, String kind, String serverKey, DurableLoad load, String state)
             throws IOException {
         Files.writeString(
                 file(broker, kind),
@@ -209,14 +210,14 @@ entries = [{local.topic_filter = '%s', remote.topic = 'bench'}]
         await(broker, "GET", "/subscriptions", answer -> answer.contains(load.filter()));
     }
 
-    private static void end(Broker.Running broker, String kind) throws IOException {
+    private static void end(BrokerUnderTest.Running broker, String kind) throws IOException {
         await(broker, "DELETE", "/bridges/rmqtt-bridge-egress-" + kind + "/default/queue", "{\"dropped\":0}"::equals);
         Files.writeString(file(broker, kind), "# none\n");
         await(broker, "GET", "/clients", answer -> !answer.contains("$rmqtt/feed"));
         broker.settle();
     }
 
-    private static void await(Broker.Running broker, String method, String path, Predicate<String> wanted)
+    private static void await(BrokerUnderTest.Running broker, String method, String path, Predicate<String> wanted)
             throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + (broker.broker().port() + Brokers.HTTP_PORTS) + "/api/v1" + path))

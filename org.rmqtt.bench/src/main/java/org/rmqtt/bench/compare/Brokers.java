@@ -35,8 +35,8 @@ final class Brokers {
     }
 
     /** Those of these names; one that is not installed is left out with a word about it. */
-    List<Broker> of(List<String> names) throws IOException {
-        List<Broker> brokers = new ArrayList<>();
+    List<BrokerUnderTest> of(List<String> names) throws IOException {
+        List<BrokerUnderTest> brokers = new ArrayList<>();
         for (String name : names) {
             int port = next++;
             switch (name) {
@@ -59,7 +59,7 @@ final class Brokers {
         return brokers;
     }
 
-    private static void addIf(List<Broker> brokers, Path needed, Broker broker) {
+    private static void addIf(List<BrokerUnderTest> brokers, Path needed, BrokerUnderTest broker) {
         if (Files.exists(needed)) {
             brokers.add(broker);
         } else {
@@ -67,7 +67,7 @@ final class Brokers {
         }
     }
 
-    private Broker rmqtt(String name, int port, Map<String, String> plugins) throws IOException {
+    private BrokerUnderTest rmqtt(String name, int port, Map<String, String> plugins) throws IOException {
         Path own = Files.createDirectories(folder.resolve(name));
         for (Map.Entry<String, String> plugin : plugins.entrySet()) {
             Files.writeString(
@@ -101,10 +101,10 @@ final class Brokers {
                 own.resolve("data").toString());
         Map<String, String> environment =
                 Map.of("JAVA_HOME", System.getProperty("java.home"), "RMQTT_JAVA_OPTS", String.join(" ", heap));
-        return new Broker(name, command, environment, port, folder, true);
+        return new BrokerUnderTest(name, command, environment, port, folder, true);
     }
 
-    private Broker mosquitto(String name, int port) throws IOException {
+    private BrokerUnderTest mosquitto(String name, int port) throws IOException {
         Path file = folder.resolve(name + ".conf");
         Files.writeString(
                 file,
@@ -119,14 +119,15 @@ final class Brokers {
                 persistence_location %s/
                 """
                         .formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder));
-        return new Broker(name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
+        return new BrokerUnderTest(
+                name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
     }
 
     private Path peers() {
         return home.resolve("org.rmqtt.bench/peers/target");
     }
 
-    private Broker peer(String name, String main, int port) {
+    private BrokerUnderTest peer(String name, String main, int port) {
         return java(name, port, "org.rmqtt.bench.peers." + main, peers() + "/classes:" + peers() + "/lib/*");
     }
 
@@ -134,13 +135,13 @@ final class Brokers {
         return System.getProperty("java.class.path");
     }
 
-    private Broker java(String name, int port, String main, String classes) {
+    private BrokerUnderTest java(String name, int port, String main, String classes) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(heap);
         command.addAll(List.of("-cp", classes, main, Integer.toString(port)));
         command.add(folder.resolve(name).toString());
-        return new Broker(name, command, Map.of(), port, folder, true);
+        return new BrokerUnderTest(name, command, Map.of(), port, folder, true);
     }
 
     /** A hundred rules about every client, of which the last one allows the load. */

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
-import org.rmqtt.bench.load.Folders;
+import org.rmqtt.bench.load.ProcessFolders;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -46,8 +46,8 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--heap", defaultValue = "-Xms512m -Xmx2g", description = "Options of JVMs (${DEFAULT-VALUE})")
     private String heap;
 
-    private final Map<Broker, Broker.Running> running = new HashMap<>();
-    private final Set<Broker> prepared = new HashSet<>();
+    private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
+    private final Set<BrokerUnderTest> prepared = new HashSet<>();
 
     /** Runs it. */
     public static void main(String[] args) {
@@ -64,13 +64,13 @@ public final class Compare implements Callable<Integer> {
             throw new IllegalArgumentException("workloads are " + String.join(", ", all.keySet()));
         }
         Path folder = Files.createTempDirectory("rmqtt-bench");
-        List<Broker> brokers = new Brokers(home.toAbsolutePath().normalize(), folder, heap).of(peers);
+        List<BrokerUnderTest> brokers = new Brokers(home.toAbsolutePath().normalize(), folder, heap).of(peers);
         List<FigureTable> tables = new ArrayList<>();
         for (String name : names) {
             tables.add(compare(all.get(name), brokers));
         }
-        running.values().forEach(Broker.Running::close);
-        Folders.delete(folder);
+        running.values().forEach(BrokerUnderTest.Running::close);
+        ProcessFolders.delete(folder);
         tables.forEach(FigureTable::print);
         return 0;
     }
@@ -82,14 +82,15 @@ public final class Compare implements Callable<Integer> {
         return found.isEmpty() ? Stream.of(word) : found.stream();
     }
 
-    private FigureTable compare(Workload workload, List<Broker> brokers) throws IOException, InterruptedException {
-        List<Broker> able = brokers.stream()
+    private FigureTable compare(Workload workload, List<BrokerUnderTest> brokers)
+            throws IOException, InterruptedException {
+        List<BrokerUnderTest> able = brokers.stream()
                 .filter(broker -> workload.peers().contains(broker.name()))
                 .toList();
-        FigureTable table =
-                new FigureTable(workload.name(), able.stream().map(Broker::name).toList());
+        FigureTable table = new FigureTable(
+                workload.name(), able.stream().map(BrokerUnderTest::name).toList());
         for (int round = 1; round <= rounds; round++) {
-            for (Broker broker : able) {
+            for (BrokerUnderTest broker : able) {
                 Map<String, Double> figures = once(workload, broker);
                 table.add(broker.name(), figures);
                 say(workload.name() + " round " + round + " " + broker.name(), figures);
@@ -102,14 +103,15 @@ public final class Compare implements Callable<Integer> {
         figures.forEach((name, value) -> System.out.printf(Locale.ROOT, "%-32s %-40s %12.2f%n", run, name, value));
     }
 
-    private Map<String, Double> once(Workload workload, Broker broker) throws IOException, InterruptedException {
+    private Map<String, Double> once(Workload workload, BrokerUnderTest broker)
+            throws IOException, InterruptedException {
         if (workload.fresh()) {
-            Broker.Running old = running.remove(broker);
+            BrokerUnderTest.Running old = running.remove(broker);
             if (old != null) {
                 old.close();
             }
             prepare(broker);
-            try (Broker.Running fresh = broker.start()) {
+            try (BrokerUnderTest.Running fresh = broker.start()) {
                 return workload.run().on(fresh, warmUp, seconds);
             }
         }
@@ -120,9 +122,9 @@ public final class Compare implements Callable<Integer> {
     }
 
     /** Lets it run once, so that each start that is measured finds what a broker leaves behind for the next one. */
-    private void prepare(Broker broker) throws IOException, InterruptedException {
+    private void prepare(BrokerUnderTest broker) throws IOException, InterruptedException {
         if (prepared.add(broker)) {
-            try (Broker.Running first = broker.start()) {
+            try (BrokerUnderTest.Running first = broker.start()) {
                 first.settle();
             }
         }

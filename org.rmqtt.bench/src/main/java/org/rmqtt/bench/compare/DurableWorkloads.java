@@ -24,12 +24,12 @@ final class DurableWorkloads {
 
     private DurableWorkloads() {}
 
-    static DurableLoad load(Broker.Running broker, int sessions, int topics) throws IOException {
+    static DurableLoad load(BrokerUnderTest.Running broker, int sessions, int topics) throws IOException {
         return new DurableLoad(List.of(broker.broker().port()), () -> List.of(broker.pid()), sessions, topics);
     }
 
     /** A hundred pairs whose receivers are connected. */
-    static Map<String, Double> there(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> there(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
             load.drain();
             load.publish(PAIRS, Integer.MAX_VALUE, warmUp);
@@ -38,17 +38,18 @@ final class DurableWorkloads {
     }
 
     /** The same when they are not. */
-    static Map<String, Double> away(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> away(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         return Map.of("acknowledged per CPU-second", fill(broker, PAIRS, PAIRS, seconds));
     }
 
     /** Each message is for a thousand absent clients. */
-    static Map<String, Double> fanOut(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> fanOut(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         return Map.of("queued per CPU-second", FAN_OUT * fill(broker, FAN_OUT, 1, seconds));
     }
 
     /** Lets a million messages wait, again and again; the first time does not count. */
-    private static double fill(Broker.Running broker, int sessions, int topics, int seconds) throws IOException {
+    private static double fill(BrokerUnderTest.Running broker, int sessions, int topics, int seconds)
+            throws IOException {
         double cost = 0;
         for (int i = 0; i <= FILLS; i++) {
             try (DurableLoad load = load(broker, sessions, topics)) {
@@ -60,7 +61,7 @@ final class DurableWorkloads {
     }
 
     /** One publisher who waits for each PUBACK, and an absent client. */
-    static Map<String, Double> latency(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> latency(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         try (DurableLoad load = load(broker, 1, 1)) {
             load.publish(1, Integer.MAX_VALUE, warmUp);
             double[] millis = load.latencies(SINGLE, broker.broker().folder().resolve("forced"));
@@ -69,7 +70,7 @@ final class DurableWorkloads {
     }
 
     /** A million messages are fetched from the process that took them, and from the next one. */
-    static Map<String, Double> drain(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> drain(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
             load.publish(PAIRS, MILLION, PATIENCE);
@@ -86,13 +87,13 @@ final class DurableWorkloads {
     }
 
     /** Other clients have the code compiled that sends messages: else that is most of what a new process does. */
-    private static void warmUp(Broker.Running broker, int seconds) throws IOException {
+    private static void warmUp(BrokerUnderTest.Running broker, int seconds) throws IOException {
         there(broker, 0, seconds);
         broker.settle();
     }
 
     /** A start with a million messages in a hundred thousand sessions. */
-    static Map<String, Double> start(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> start(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         double empty = broker.startSeconds();
         try (DurableLoad load = load(broker, SESSIONS, SESSIONS)) {
             load.publish(PAIRS, MILLION, PATIENCE);
@@ -102,7 +103,7 @@ final class DurableWorkloads {
     }
 
     /** The process is killed right after its last PUBACK. */
-    static Map<String, Double> crash(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    static Map<String, Double> crash(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         try (DurableLoad load = load(broker, PAIRS, PAIRS)) {
             load.publish(PAIRS, BEFORE_CRASH, PATIENCE);
             broker.killAndStart();

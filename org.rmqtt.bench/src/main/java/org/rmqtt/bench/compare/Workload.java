@@ -46,7 +46,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     @FunctionalInterface
     interface Run {
         /** The figures by name. */
-        Map<String, Double> on(Broker.Running broker, int warmUpSeconds, int seconds) throws IOException;
+        Map<String, Double> on(BrokerUnderTest.Running broker, int warmUpSeconds, int seconds) throws IOException;
     }
 
     /** All there are, by name. */
@@ -115,7 +115,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
 
     /** What differs from one load to the other; the rest is said when it runs. */
     record Plan(Shape shape, int connections, int qos, int payload, int window, int rate) {
-        LoadRun.Result on(Broker.Running broker, int warmUp, int seconds) throws IOException {
+        LoadRun.Result on(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
             int port = broker.broker().port();
             List<Long> pids = List.of(broker.pid());
             return new LoadRun(new LoadSettings(
@@ -125,13 +125,15 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     /** Payloads of ten megabytes. */
-    private static Map<String, Double> large(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> large(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Plan plan = new Plan(Shape.PAIRS, 2, 0, LARGE, 1, 0);
         return Map.of("bytes per CPU-second", plan.on(broker, warmUp, seconds).perCpuSecond() * LARGE);
     }
 
     /** One pair beside a publisher whose messages go to very many; these connect while the pair warms up. */
-    private static Map<String, Double> bystander(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> bystander(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         int before = warmUp + CONNECT_SECONDS;
         Plan crowd = new Plan(Shape.FAN_OUT, CROWD, 0, PAYLOAD, 1, 0);
         CompletableFuture<LoadRun.Result> beside = CompletableFuture.supplyAsync(() -> {
@@ -152,7 +154,8 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     /** A hundred pairs, alone and beside a client that wants all their messages and reads none. */
-    private static Map<String, Double> slow(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> slow(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Plan pairs = new Plan(Shape.PAIRS, 100, 1, PAYLOAD, 16, 0);
         LoadRun.Result alone = pairs.on(broker, warmUp, seconds);
         LoadRun.Result beside;
@@ -170,7 +173,8 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     /** As many connections as one process may have here, and what they take while they are idle. */
-    private static Map<String, Double> many(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> many(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         double resident = broker.residentBytes();
         try (ConnectLoad load = load(broker)) {
@@ -182,7 +186,8 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     /** Start, a storm on the cold broker, memory while they are idle, a storm when the code is compiled. */
-    private static Map<String, Double> connect(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> connect(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         figures.put("seconds to the first CONNACK", broker.startSeconds());
         broker.settle();
@@ -206,11 +211,12 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
         return figures;
     }
 
-    private static ConnectLoad load(Broker.Running broker) throws IOException {
+    private static ConnectLoad load(BrokerUnderTest.Running broker) throws IOException {
         return new ConnectLoad(broker.broker().port(), broker.pid());
     }
 
-    private static Map<String, Double> filters(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> filters(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         broker.settle();
         double heap = broker.liveHeap();
@@ -229,7 +235,8 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
         return figures;
     }
 
-    private static Map<String, Double> retained(Broker.Running broker, int warmUp, int seconds) throws IOException {
+    private static Map<String, Double> retained(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
         try (RetainedLoad load = new RetainedLoad(broker.broker().port(), broker.pid(), RETAINED)) {
             figures.put("set per CPU-second", load.set());

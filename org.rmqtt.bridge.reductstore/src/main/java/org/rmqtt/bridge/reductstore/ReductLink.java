@@ -29,7 +29,7 @@ final class ReductLink implements Link {
 
     private final Site site;
     private final List<Labels> labels;
-    private final List<EntryWriter> writers = new ArrayList<>();
+    private final List<BatchWriter> writers = new ArrayList<>();
     private HttpClient client;
     private ScheduledThreadPoolExecutor timer;
     private long heardNanos;
@@ -55,7 +55,7 @@ final class ReductLink implements Link {
 
     @Override
     public void begin() throws Exception {
-        Map<String, EntryWriter> byPath = new HashMap<>();
+        Map<String, BatchWriter> byPath = new HashMap<>();
         writers.clear();
         for (Table entry : site.settings().entries()) {
             String bucket = "b/" + entry.text("remote.bucket");
@@ -69,7 +69,7 @@ final class ReductLink implements Link {
                     409,
                     403);
             writers.add(byPath.computeIfAbsent(
-                    bucket + "/" + entry.text("remote.entry"), path -> new EntryWriter(this, path)));
+                    bucket + "/" + entry.text("remote.entry"), path -> new BatchWriter(this, path)));
         }
     }
 
@@ -118,7 +118,7 @@ final class ReductLink implements Link {
 
     @Override
     public void flush() throws IOException, InterruptedException {
-        for (EntryWriter writer : writers) {
+        for (BatchWriter writer : writers) {
             writer.flush();
         }
     }

@@ -61,7 +61,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
     private final Transports transports;
     private final ThreadPoolExecutor answering;
     private final NameLookups lookups;
-    private final RefusalLog refusals = new RefusalLog();
+    private final PeerRefusalLog refusals = new PeerRefusalLog();
     private final Answers answers;
     private final InboundLanes inbound;
     private final Server server;
@@ -86,9 +86,9 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         answering.allowCoreThreadTimeOut(true);
         answers = new Answers(answering);
         inbound = new InboundLanes(() -> listener);
-        ServerServiceDefinition service = ServerServiceDefinition.builder(Wire.SERVICE)
-                .addMethod(Wire.LANE, inbound)
-                .addMethod(Wire.ASK, answers)
+        ServerServiceDefinition service = ServerServiceDefinition.builder(PeerCalls.SERVICE)
+                .addMethod(PeerCalls.LANE, inbound)
+                .addMethod(PeerCalls.ASK, answers)
                 .build();
         try {
             server = transports.server(bind, service, new HelloCheck(this::settings, refusals));
@@ -110,7 +110,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         return listener;
     }
 
-    RefusalLog refusals() {
+    PeerRefusalLog refusals() {
         return refusals;
     }
 

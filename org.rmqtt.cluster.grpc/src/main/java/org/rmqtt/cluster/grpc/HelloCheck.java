@@ -22,9 +22,9 @@ final class HelloCheck implements ServerInterceptor {
     static final Status NOT_LISTED = Status.PERMISSION_DENIED;
 
     private final Supplier<Settings> settings;
-    private final RefusalLog refusals;
+    private final PeerRefusalLog refusals;
 
-    HelloCheck(Supplier<Settings> settings, RefusalLog refusals) {
+    HelloCheck(Supplier<Settings> settings, PeerRefusalLog refusals) {
         this.settings = settings;
         this.refusals = refusals;
     }

@@ -22,7 +22,7 @@ final class InboundLanes implements ServerCallHandler<byte[], byte[]> {
         private int taken;
 
         private void reply(byte... frame) {
-            current.sendMessage(Wire.reply(taken, frame));
+            current.sendMessage(PeerCalls.reply(taken, frame));
             taken = 0;
         }
     }

@@ -139,10 +139,10 @@ final class OutboundLane {
                 if (call != mine) {
                     return;
                 }
-                underWay -= Wire.count(message);
+                underWay -= PeerCalls.count(message);
             }
             feed();
-            byte[] frame = Wire.frame(message);
+            byte[] frame = PeerCalls.frame(message);
             if (frame != null) {
                 peer.listener().onReply(peer.nodeId(), number, frame);
             }

@@ -82,7 +82,7 @@ final class OutboundPeer {
     ClientCall<byte[], byte[]> newLaneCall(int lane) {
         ManagedChannel current = channels().of(lane);
         current.resetConnectBackoff();
-        return current.newCall(Wire.LANE, Wire.LANE_OPTIONS);
+        return current.newCall(PeerCalls.LANE, PeerCalls.LANE_OPTIONS);
     }
 
     /** Why this node does not accept the answer to its hello. */
@@ -198,7 +198,7 @@ final class OutboundPeer {
     private CompletableFuture<byte[]> call(ManagedChannel on, String subject, byte[] question, long deadlineMillis) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
         ClientCall<byte[], byte[]> call =
-                on.newCall(Wire.ASK, CallOptions.DEFAULT.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS));
+                on.newCall(PeerCalls.ASK, CallOptions.DEFAULT.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS));
         Metadata hello = hello();
         hello.put(Hello.SUBJECT, subject);
         call.start(

@@ -17,13 +17,13 @@ final class AccessEndpoints {
             List.of("clientid", "username", "ipaddr", "action", "topic", "qos", "retain");
     private static final List<String> RULES = List.of("rules");
 
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final BrokerRuntime runtime;
     private final AccessActions actions;
     private final Supplier<Bans> bans;
 
     /** The bans are null while no plug-in keeps them. */
-    AccessEndpoints(Fleet fleet, BrokerRuntime runtime, AccessActions actions, Supplier<Bans> bans) {
+    AccessEndpoints(NodeQueries fleet, BrokerRuntime runtime, AccessActions actions, Supplier<Bans> bans) {
         this.fleet = fleet;
         this.runtime = runtime;
         this.actions = actions;

@@ -39,7 +39,7 @@ final class AlarmBoard implements Alarms {
         return Json.GSON.fromJson(row.get("alarm"), Alarm.class);
     }
 
-    void addTo(List<Endpoint> all, Fleet fleet) {
+    void addTo(List<Endpoint> all, NodeQueries fleet) {
         fleet.offerAtOnce(
                 "alarms",
                 with -> Json.of(

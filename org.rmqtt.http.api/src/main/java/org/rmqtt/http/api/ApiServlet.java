@@ -58,7 +58,7 @@ final class ApiServlet extends HttpServlet {
         Scope needed = Scope.READ;
         try {
             if (!PROBES.contains(request.getRequestURI())) {
-                caller = Admission.check(request, tokens);
+                caller = ApiGate.check(request, tokens);
             }
             Endpoint endpoint = find(request);
             needed = Contract.of(endpoint).scope();
@@ -77,7 +77,7 @@ final class ApiServlet extends HttpServlet {
             reply = error(e.status(), e.getMessage());
         } catch (RuntimeException e) {
             LOG.warn("{} failed", Audit.line(request), e);
-            reply = error(500, Fleet.reason(e));
+            reply = error(500, NodeQueries.reason(e));
         }
         audit.tell(request, asked, needed, reply.status());
         if (now.requestLog()) {

@@ -83,7 +83,7 @@ final class BackupArchive {
         try {
             part.into(folder).toCompletableFuture().get(MOST_MINUTES, TimeUnit.MINUTES);
         } catch (ExecutionException e) {
-            throw new ApiException(500, "no back-up: " + Fleet.reason(e));
+            throw new ApiException(500, "no back-up: " + NodeQueries.reason(e));
         } catch (TimeoutException e) {
             throw new ApiException(504, "no back-up within " + MOST_MINUTES + " minutes");
         } catch (InterruptedException e) {

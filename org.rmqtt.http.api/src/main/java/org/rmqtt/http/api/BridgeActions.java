@@ -36,7 +36,8 @@ record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, PluginAct
             case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
             case "bridge.test" ->
                 bridge.test()
-                        .handle((done, failure) -> new JsonPrimitive(failure == null ? "" : Fleet.reason(failure)));
+                        .handle((done, failure) ->
+                                new JsonPrimitive(failure == null ? "" : NodeQueries.reason(failure)));
             default -> {
                 JsonObject config = new JsonObject();
                 config.addProperty(bridge.view().pauseKey(), what.equals("bridge.pause"));

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The bridges of all nodes, each as one row. */
-record BridgeEndpoints(Fleet fleet) {
+record BridgeEndpoints(NodeQueries fleet) {
     private static final String ONE = "/bridges/{plugin}/{name}";
     /** The state of a bridge is the first of these that a node has. */
     private static final List<String> STATES = List.of("down", "connecting", "connected", "paused", "standby");

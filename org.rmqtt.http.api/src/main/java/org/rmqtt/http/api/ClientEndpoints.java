@@ -16,10 +16,10 @@ import org.rmqtt.api.mqtt.Topics;
 
 /** The endpoints for clients, subscriptions and routes. */
 final class ClientEndpoints {
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final BrokerRuntime runtime;
 
-    ClientEndpoints(Fleet fleet, BrokerRuntime runtime) {
+    ClientEndpoints(NodeQueries fleet, BrokerRuntime runtime) {
         this.fleet = fleet;
         this.runtime = runtime;
     }
@@ -120,7 +120,7 @@ final class ClientEndpoints {
                         }
                     }
                 } else {
-                    rows.add(Gathered.trouble(node, answer));
+                    rows.add(NodeAnswers.trouble(node, answer));
                 }
             });
             return Reply.json(rows);
@@ -136,7 +136,7 @@ final class ClientEndpoints {
                 JsonObject own = answer.getValue() instanceof JsonObject json ? json : null;
                 count += own == null ? 0 : own.get("count").getAsLong();
                 if (own == null || own.has("error")) {
-                    troubles.add(Gathered.trouble(
+                    troubles.add(NodeAnswers.trouble(
                             answer.getKey(),
                             own == null ? answer.getValue() : own.get("error").getAsString()));
                 }

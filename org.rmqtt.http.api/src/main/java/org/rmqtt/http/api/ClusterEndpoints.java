@@ -21,9 +21,9 @@ final class ClusterEndpoints {
     private static final Pattern ADDRESS = Pattern.compile("[^@\\s:]+:\\d{1,5}|\\[[0-9a-fA-F:]+]:\\d{1,5}");
     private static final int MAX_PORT = 65_535;
 
-    private final Fleet fleet;
+    private final NodeQueries fleet;
 
-    ClusterEndpoints(Fleet fleet) {
+    ClusterEndpoints(NodeQueries fleet) {
         this.fleet = fleet;
     }
 

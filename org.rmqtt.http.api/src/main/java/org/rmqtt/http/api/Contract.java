@@ -8,13 +8,13 @@ import java.util.stream.Collectors;
 /**
  * What an endpoint takes and gives, and who may call it, as {@code operations.properties} has it.
  *
- * @param body a type of {@link Schemas}, or null
+ * @param body a type of {@link OpenApiSchemas}, or null
  * @param answer likewise, or {@code plain} or {@code zip}
  * @param statuses beyond those that every endpoint has
  * @param required the query parameters that must be there
  */
 record Contract(Scope scope, String body, String answer, List<String> statuses, List<String> required) {
-    private static final Map<String, Contract> ALL = Schemas.read("operations.properties").entrySet().stream()
+    private static final Map<String, Contract> ALL = OpenApiSchemas.read("operations.properties").entrySet().stream()
             .collect(Collectors.toMap(Map.Entry::getKey, line -> parse(line.getValue())));
 
     static Contract of(Endpoint endpoint) {

@@ -19,7 +19,7 @@ import org.rmqtt.api.security.ClientInfo;
 
 /** What becomes of messages: who loses them, which ones wait for their time, and where one would go. */
 record DeliveryEndpoints(
-        Fleet fleet, BrokerRuntime runtime, AccessActions access, ClientErrors errors, Executor executor) {
+        NodeQueries fleet, BrokerRuntime runtime, AccessActions access, ClientErrors errors, Executor executor) {
     private static final int ROWS = 100;
 
     void addTo(List<Endpoint> all) {
@@ -99,7 +99,7 @@ record DeliveryEndpoints(
                         nodes.sum("total"),
                         "items",
                         nodes.rows("items")
-                                .sorted(Gathered.by("due"))
+                                .sorted(NodeAnswers.by("due"))
                                 .limit(limit)
                                 .toList()));
     }

@@ -25,7 +25,7 @@ import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.config.KeyCatalog;
 
 /** What helps somebody else to find a fault, from all nodes, as one zip file. */
-record DiagnosticArchive(BundleContext context, Fleet fleet, ConfigurationAdmin configurations) {
+record DiagnosticArchive(BundleContext context, NodeQueries fleet, ConfigurationAdmin configurations) {
     private static final List<String> PARTS = List.of(
             "node",
             "health",

@@ -10,7 +10,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Makes a change on several nodes, and says how it went on each. */
-record EachNode(Fleet fleet) {
+record EachNode(NodeQueries fleet) {
     /**
      * Does the same on some nodes; says of each how it went. It is an error if it went wrong on all. This node comes last: a
      * change may cut it off from one that has not answered yet.
@@ -31,7 +31,7 @@ record EachNode(Fleet fleet) {
                     if (failures.size() == nodes.size()) {
                         Throwable first = failures.get(0);
                         int status = first.getCause() instanceof ApiException known ? known.status() : 500;
-                        throw new ApiException(status, "nothing has changed: " + Fleet.reason(first));
+                        throw new ApiException(status, "nothing has changed: " + NodeQueries.reason(first));
                     }
                     JsonObject json = new JsonObject();
                     json.add(
@@ -51,7 +51,7 @@ record EachNode(Fleet fleet) {
             if (failure == null) {
                 row.addProperty("result", "ok");
             } else {
-                row.addProperty("error", Fleet.reason(failure));
+                row.addProperty("error", NodeQueries.reason(failure));
                 failures.add(failure);
             }
             return row;

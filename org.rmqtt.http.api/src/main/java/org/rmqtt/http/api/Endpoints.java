@@ -13,10 +13,10 @@ import java.util.concurrent.CompletionStage;
 
 /** All endpoints, by RMQTT's paths. */
 final class Endpoints {
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final List<Endpoint> all = new ArrayList<>();
 
-    Endpoints(Fleet fleet, ClientEndpoints clients, MqttEndpoints mqtt, AccessEndpoints access) {
+    Endpoints(NodeQueries fleet, ClientEndpoints clients, MqttEndpoints mqtt, AccessEndpoints access) {
         this.fleet = fleet;
         get("", "get_apis", "All endpoints", request -> done(list()));
         node("brokers", "broker", "The brokers of all nodes", "The broker of a node");

@@ -18,9 +18,9 @@ final class FigureEndpoints {
 
     private static final long SUM_WINDOW_SECONDS = 5;
 
-    private final Fleet fleet;
+    private final NodeQueries fleet;
 
-    FigureEndpoints(Fleet fleet) {
+    FigureEndpoints(NodeQueries fleet) {
         this.fleet = fleet;
     }
 
@@ -82,7 +82,7 @@ final class FigureEndpoints {
                     JsonObject sum = new JsonObject();
                     answers.values().stream()
                             .filter(JsonObject.class::isInstance)
-                            .forEach(answer -> Internals.merge(sum, (JsonObject) answer));
+                            .forEach(answer -> TaskFigures.merge(sum, (JsonObject) answer));
                     JsonObject json = new JsonObject();
                     json.add(kind, sum);
                     return Reply.json(json);
@@ -116,7 +116,7 @@ final class FigureEndpoints {
         answers.forEach((node, answer) -> {
             nodes.add(node.toString(), row(kind, node, answer).get("node"));
             if (answer instanceof JsonObject json) {
-                Figures.merge(sum, figures(json));
+                NodeFigures.merge(sum, figures(json));
             }
         });
         JsonObject json = new JsonObject();

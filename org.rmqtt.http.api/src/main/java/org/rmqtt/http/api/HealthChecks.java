@@ -101,7 +101,7 @@ final class HealthChecks implements AutoCloseable {
             Thread.currentThread().interrupt();
             log.healthCheckError("the node stops");
         } catch (ExecutionException | TimeoutException e) {
-            log.healthCheckError("{}: {}", subject, Fleet.reason(e));
+            log.healthCheckError("{}: {}", subject, NodeQueries.reason(e));
         }
         return new Result(log);
     }
@@ -129,7 +129,7 @@ final class HealthChecks implements AutoCloseable {
         @Override
         public boolean handleSecurity(HttpServletRequest request, HttpServletResponse response) throws IOException {
             try {
-                Admission.check(request, tokens);
+                ApiGate.check(request, tokens);
                 return true;
             } catch (ApiException e) {
                 ApiServlet.write(ApiServlet.error(e.status(), e.getMessage()), response);

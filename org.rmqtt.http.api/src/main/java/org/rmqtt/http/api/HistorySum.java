@@ -31,7 +31,8 @@ final class HistorySum {
                     from = Math.max(from, own.firstKey());
                 }
                 complete &= own.containsKey(until);
-                own.forEach((ts, row) -> Figures.merge(rows.computeIfAbsent(ts, time -> new LinkedHashMap<>()), row));
+                own.forEach(
+                        (ts, row) -> NodeFigures.merge(rows.computeIfAbsent(ts, time -> new LinkedHashMap<>()), row));
             }
         }
         JsonArray data = new JsonArray();

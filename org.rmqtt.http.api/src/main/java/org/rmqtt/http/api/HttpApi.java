@@ -126,10 +126,10 @@ public final class HttpApi implements ConfigurationListener {
         return thread;
     });
     private final JvmFigures jvm;
-    private final Figures figures;
+    private final NodeFigures figures;
     private final History history;
-    private final Moments moments = new Moments();
-    private final Fleet fleet;
+    private final HeapAndLatency moments = new HeapAndLatency();
+    private final NodeQueries fleet;
     private final Endpoints endpoints;
     private final List<ServiceRegistration<Servlet>> servlets = new ArrayList<>();
     private final Health health;
@@ -179,13 +179,13 @@ public final class HttpApi implements ConfigurationListener {
         Path data = Path.of(context.getProperty("rmqtt.data.dir"));
         tokens = new Tokens(data.resolve("http-api-tokens"), settings.token(), System::currentTimeMillis);
         jvm = new JvmFigures();
-        figures = new Figures(runtime, () -> figuresOfPlugins, jvm);
+        figures = new NodeFigures(runtime, () -> figuresOfPlugins, jvm);
         history = new History(data.resolve("http-api-history"), settings.retention(), System::currentTimeMillis);
         PluginActions plugins =
                 new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(runtime, () -> listeners, readiness, data);
-        Internals internals = new Internals(figures, executor);
+        TaskFigures internals = new TaskFigures(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(
                 runtime,
@@ -199,7 +199,7 @@ public final class HttpApi implements ConfigurationListener {
                 () -> listeners,
                 this::drain,
                 internals);
-        fleet = new Fleet(runtime.nodeId(), actions::run, internals);
+        fleet = new NodeQueries(runtime.nodeId(), actions::run, internals);
         endpoints = new Endpoints(
                 fleet,
                 new ClientEndpoints(fleet, runtime),

@@ -37,7 +37,7 @@ final class MqttEndpoints {
             "response_topic",
             "user_properties");
 
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final BrokerRuntime runtime;
     private final LongSupplier expirySeconds;
 
@@ -46,7 +46,7 @@ final class MqttEndpoints {
      *
      * @param expirySeconds the lifetime of a message that is published without one
      */
-    MqttEndpoints(Fleet fleet, BrokerRuntime runtime, LongSupplier expirySeconds) {
+    MqttEndpoints(NodeQueries fleet, BrokerRuntime runtime, LongSupplier expirySeconds) {
         this.fleet = fleet;
         this.runtime = runtime;
         this.expirySeconds = expirySeconds;

@@ -26,7 +26,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 final class NodeActions {
     private final BrokerRuntime runtime;
     private final NodeFacts facts;
-    private final Figures figures;
+    private final NodeFigures figures;
     private final History history;
     private final PluginActions plugins;
     private final AccessActions access;
@@ -34,7 +34,7 @@ final class NodeActions {
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
     private final Runnable drain;
-    private final Internals internals;
+    private final TaskFigures internals;
 
     /**
      * What this node does.
@@ -44,7 +44,7 @@ final class NodeActions {
     NodeActions(
             BrokerRuntime runtime,
             NodeFacts facts,
-            Figures figures,
+            NodeFigures figures,
             History history,
             PluginActions plugins,
             AccessActions access,
@@ -52,7 +52,7 @@ final class NodeActions {
             Health health,
             Supplier<List<ListenerInfo>> listeners,
             Runnable drain,
-            Internals internals) {
+            TaskFigures internals) {
         this.runtime = runtime;
         this.facts = facts;
         this.figures = figures;
@@ -241,7 +241,7 @@ final class NodeActions {
                 .toList();
         return runtime.giveUp(nodes).handle((sessions, failure) -> {
             if (failure != null) {
-                throw new ApiException(409, Fleet.reason(failure));
+                throw new ApiException(409, NodeQueries.reason(failure));
             }
             JsonObject json = new JsonObject();
             json.addProperty("sessions", sessions);

@@ -34,7 +34,7 @@ final class OpenApi {
             "504",
             "no answer in time");
     private static final List<String> ALWAYS = List.of("400", "500", "503", "504");
-    private static final Map<String, String> PARAMETERS = Schemas.read("parameters.properties");
+    private static final Map<String, String> PARAMETERS = OpenApiSchemas.read("parameters.properties");
 
     private OpenApi() {}
 
@@ -58,7 +58,7 @@ final class OpenApi {
                         "securitySchemes",
                         Json.of("token", Json.of("type", "http", "scheme", "bearer")),
                         "schemas",
-                        Schemas.all()));
+                        OpenApiSchemas.all()));
     }
 
     private static JsonObject operation(Endpoint endpoint) {
@@ -99,9 +99,9 @@ final class OpenApi {
 
     private static JsonObject content(String type) {
         return switch (type) {
-            case "plain" -> Json.of("text/plain", Json.of("schema", Schemas.type("string")));
+            case "plain" -> Json.of("text/plain", Json.of("schema", OpenApiSchemas.type("string")));
             case "zip" -> Json.of("application/zip", Json.of("schema", Json.of("type", "string", "format", "binary")));
-            default -> Json.of("application/json", Json.of("schema", Schemas.type(type)));
+            default -> Json.of("application/json", Json.of("schema", OpenApiSchemas.type(type)));
         };
     }
 
@@ -117,6 +117,6 @@ final class OpenApi {
                 "description",
                 parts[1],
                 "schema",
-                Schemas.type(parts[0]));
+                OpenApiSchemas.type(parts[0]));
     }
 }

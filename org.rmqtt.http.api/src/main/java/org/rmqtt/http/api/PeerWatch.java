@@ -13,12 +13,12 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class PeerWatch {
     private static final long CLOCK_MILLIS = 2000;
 
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final Tokens tokens;
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
     private final Map<Long, Finding> found = new ConcurrentSkipListMap<>();
 
-    PeerWatch(Fleet fleet, Tokens tokens) {
+    PeerWatch(NodeQueries fleet, Tokens tokens) {
         this.fleet = fleet;
         this.tokens = tokens;
         fleet.offerAtOnce("clock", with -> Json.of("millis", System.currentTimeMillis(), "tokens", tokens.digest()));

@@ -16,7 +16,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.ValueType;
 
 /** The settings of a plug-in as its own bundle describes them for the Metatype service, and those of its lists of tables. */
-record PluginForms(BundleContext context, Fleet fleet, KeyCatalog keys, Supplier<MetaTypeService> metatypes) {
+record PluginForms(BundleContext context, NodeQueries fleet, KeyCatalog keys, Supplier<MetaTypeService> metatypes) {
     void addTo(List<Endpoint> all) {
         fleet.offer("plugin.settings", with -> {
             String plugin = with.get("plugin").getAsString();

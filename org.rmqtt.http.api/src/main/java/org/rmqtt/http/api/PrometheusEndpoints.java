@@ -10,9 +10,9 @@ import org.rmqtt.api.broker.HistogramView;
 
 /** The endpoints for Prometheus. */
 final class PrometheusEndpoints {
-    private final Fleet fleet;
+    private final NodeQueries fleet;
 
-    PrometheusEndpoints(Fleet fleet) {
+    PrometheusEndpoints(NodeQueries fleet) {
         this.fleet = fleet;
     }
 
@@ -95,7 +95,7 @@ final class PrometheusEndpoints {
     }
 
     private static void merge(Map<String, Map<String, Long>> labelled, String name, JsonObject figures) {
-        Figures.merge(labelled.computeIfAbsent(name, n -> new LinkedHashMap<>()), FigureEndpoints.figures(figures));
+        NodeFigures.merge(labelled.computeIfAbsent(name, n -> new LinkedHashMap<>()), FigureEndpoints.figures(figures));
     }
 
     /** All nodes have the same steps, so that those of one label can be added. */

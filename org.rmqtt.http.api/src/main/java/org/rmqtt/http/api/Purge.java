@@ -48,7 +48,7 @@ final class Purge {
         JsonObject json = new JsonObject();
         json.addProperty("count", count);
         if (failure != null) {
-            json.addProperty("error", Fleet.reason(failure));
+            json.addProperty("error", NodeQueries.reason(failure));
         }
         done.complete(json);
     }

@@ -21,7 +21,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClientView;
 
 /** Finds sessions on all nodes, sorted and in pages. No node holds more of them than the page and those before it. */
-record SessionSearch(Fleet fleet, BrokerRuntime runtime, Executor executor) {
+record SessionSearch(NodeQueries fleet, BrokerRuntime runtime, Executor executor) {
     private static final int PAGE = 50;
     private static final int LONG_DIGITS = 19;
 

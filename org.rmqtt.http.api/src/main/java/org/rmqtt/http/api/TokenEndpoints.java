@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.ConfigValues;
 
 /** Who may use the API, and what they have done. */
-record TokenEndpoints(Fleet fleet, Tokens tokens, RecentRows audit) {
+record TokenEndpoints(NodeQueries fleet, Tokens tokens, RecentRows audit) {
     private static final List<String> FIELDS = List.of("name", "scope", "duration");
     private static final Duration LONGEST = Duration.ofDays(3650);
 
@@ -49,7 +49,7 @@ record TokenEndpoints(Fleet fleet, Tokens tokens, RecentRows audit) {
         all.add(new Endpoint(
                 "DELETE", "/tokens", "revoke_token", "Revokes a token on all nodes", List.of("name"), request -> {
                     tokens.revoke(request.asked("name"));
-                    return tellAll().thenApply(Gathered::reply);
+                    return tellAll().thenApply(NodeAnswers::reply);
                 }));
         all.add(new Endpoint(
                 "GET",
@@ -98,7 +98,7 @@ record TokenEndpoints(Fleet fleet, Tokens tokens, RecentRows audit) {
         return duration.toMillis();
     }
 
-    private CompletionStage<Gathered> tellAll() {
+    private CompletionStage<NodeAnswers> tellAll() {
         return fleet.gather("tokens", Json.of("tokens", tokens.all()));
     }
 }

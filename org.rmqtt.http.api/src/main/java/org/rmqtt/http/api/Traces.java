@@ -32,11 +32,11 @@ final class Traces implements AutoCloseable {
     private record Running(Sink sink, ServiceRegistration<?> listener, long droppedBefore, AtomicLong fetched) {}
 
     private final BundleContext context;
-    private final Fleet fleet;
+    private final NodeQueries fleet;
     private final BrokerRuntime runtime;
     private final Map<String, Running> running = new ConcurrentHashMap<>();
 
-    Traces(BundleContext context, Fleet fleet, BrokerRuntime runtime) {
+    Traces(BundleContext context, NodeQueries fleet, BrokerRuntime runtime) {
         this.context = context;
         this.fleet = fleet;
         this.runtime = runtime;
@@ -66,7 +66,7 @@ final class Traces implements AutoCloseable {
         all.add(new Endpoint(
                 "DELETE", "/traces/{trace}", "stop_trace", "Ends a trace", List.of(), request -> fleet.gather(
                                 "trace.stop", Json.of("trace", request.path("trace")))
-                        .thenApply(Gathered::reply)));
+                        .thenApply(NodeAnswers::reply)));
     }
 
     private CompletionStage<Reply> startAll(Request request) {
@@ -83,7 +83,7 @@ final class Traces implements AutoCloseable {
         return fleet.gather("trace.fetch", Json.of("trace", request.path("trace")))
                 .thenApply(nodes -> nodes.reply(
                         "events",
-                        nodes.rows("events").sorted(Gathered.by("ts")).toList(),
+                        nodes.rows("events").sorted(NodeAnswers.by("ts")).toList(),
                         "topics",
                         TopicTraffic.sum(nodes.rows("topics")),
                         "missed",

@@ -63,11 +63,11 @@ enum HookEvent {
     }
 
     /** All rules by the type of the broker's events that they are for. */
-    static Map<Class<? extends BrokerEvent>, List<Rule>> byType(List<Rule> rules) {
-        Map<HookEvent, List<Rule>> byEvent = new EnumMap<>(HookEvent.class);
+    static Map<Class<? extends BrokerEvent>, List<HookRule>> byType(List<HookRule> rules) {
+        Map<HookEvent, List<HookRule>> byEvent = new EnumMap<>(HookEvent.class);
         rules.forEach(rule -> byEvent.computeIfAbsent(rule.event(), event -> new ArrayList<>())
                 .add(rule));
-        Map<Class<? extends BrokerEvent>, List<Rule>> byType = new HashMap<>();
+        Map<Class<? extends BrokerEvent>, List<HookRule>> byType = new HashMap<>();
         byEvent.forEach((event, each) -> event.types.forEach(
                 type -> byType.computeIfAbsent(type, t -> new ArrayList<>()).addAll(each)));
         return byType;

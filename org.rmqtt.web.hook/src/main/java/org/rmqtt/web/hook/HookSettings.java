@@ -28,7 +28,7 @@ import org.rmqtt.api.mqtt.Topics;
  * @param hmacSecret the key of the signature, or an empty string for none
  */
 record HookSettings(
-        List<Rule> rules,
+        List<HookRule> rules,
         int queueCapacity,
         int concurrencyLimit,
         int workerThreads,
@@ -89,7 +89,7 @@ record HookSettings(
 
     // ---- rules: rule.<event>.<number>.action, .urls and .topics
 
-    private static List<Rule> rules(List<String> defaultUrls, Map<String, ?> properties) {
+    private static List<HookRule> rules(List<String> defaultUrls, Map<String, ?> properties) {
         Map<String, Map<Integer, Map<String, Object>>> written = new TreeMap<>();
         properties.forEach((key, value) -> {
             Matcher matcher = RULE.matcher(key);
@@ -99,7 +99,7 @@ record HookSettings(
                         .put(matcher.group(3), value);
             }
         });
-        List<Rule> rules = new ArrayList<>();
+        List<HookRule> rules = new ArrayList<>();
         written.forEach((name, numbered) -> {
             HookEvent event = HookEvent.of(name);
             if (event == null) {
@@ -110,14 +110,14 @@ record HookSettings(
         return rules;
     }
 
-    private static Rule rule(HookEvent event, int number, Map<String, Object> parts, List<String> defaultUrls) {
+    private static HookRule rule(HookEvent event, int number, Map<String, Object> parts, List<String> defaultUrls) {
         String path = "rule." + event.key() + "." + number;
         List<String> urls = texts(parts.get("urls"));
         urls.forEach(url -> CHECK.read(path + ".urls", url, () -> url(url)));
         List<String> topics = texts(parts.get("topics"));
         topics.forEach(topic -> CHECK.read(path + ".topics", topic, () -> filter(topic)));
         Object action = parts.getOrDefault("action", event.key());
-        return new Rule(event, action.toString(), urls.isEmpty() ? defaultUrls : urls, topics);
+        return new HookRule(event, action.toString(), urls.isEmpty() ? defaultUrls : urls, topics);
     }
 
     private static List<String> texts(Object value) {

@@ -21,7 +21,7 @@ final class Target {
 
     private final String url;
     private final Supplier<HookSettings> settings;
-    private final Figures figures;
+    private final HookFigures figures;
     private final ScheduledExecutorService executor;
     private final List<Lane> lanes = new ArrayList<>();
     private final int batch;
@@ -57,9 +57,9 @@ final class Target {
      * @param maxSize how many characters may wait for all targets together
      */
     record Surroundings(
-            Supplier<HookSettings> settings, Figures figures, ScheduledExecutorService executor, long maxSize) {
+            Supplier<HookSettings> settings, HookFigures figures, ScheduledExecutorService executor, long maxSize) {
         /** A sixteenth of the heap may wait. */
-        Surroundings(Supplier<HookSettings> settings, Figures figures, ScheduledExecutorService executor) {
+        Surroundings(Supplier<HookSettings> settings, HookFigures figures, ScheduledExecutorService executor) {
             this(settings, figures, executor, Runtime.getRuntime().maxMemory() / 16);
         }
     }

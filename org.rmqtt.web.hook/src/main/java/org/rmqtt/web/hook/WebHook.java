@@ -95,7 +95,7 @@ public final class WebHook implements PluginFigures {
         String hmac__secret() default "";
     }
 
-    private final Hooks hooks;
+    private final EventDispatcher hooks;
     private final ServiceRegistration<BrokerListener> registration;
     private final ServiceRegistration<AlarmListener> alarms;
 
@@ -103,7 +103,7 @@ public final class WebHook implements PluginFigures {
     @Activate
     public WebHook(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
         HookSettings settings = HookSettings.of(properties);
-        hooks = new Hooks(runtime.nodeId(), settings);
+        hooks = new EventDispatcher(runtime.nodeId(), settings);
         registration = context.registerService(BrokerListener.class, hooks, wanted(settings));
         alarms = context.registerService(AlarmListener.class, hooks, null);
         say(settings);

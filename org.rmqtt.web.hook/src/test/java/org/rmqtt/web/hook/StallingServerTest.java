@@ -62,7 +62,7 @@ class StallingServerTest {
     void theEventIsToldAgainAndTheLaneGoesOn() throws Exception {
         String url = "http://127.0.0.1:" + server.getAddress().getPort() + "/";
         HookSettings settings = new HookSettings(
-                List.of(new Rule(HookEvent.SESSION_TERMINATED, "ended", List.of(url), List.of())),
+                List.of(new HookRule(HookEvent.SESSION_TERMINATED, "ended", List.of(url), List.of())),
                 10,
                 1,
                 1,
@@ -71,7 +71,7 @@ class StallingServerTest {
                 Duration.ofSeconds(30),
                 1,
                 "");
-        try (Hooks hooks = new Hooks(1, settings)) {
+        try (EventDispatcher hooks = new EventDispatcher(1, settings)) {
             hooks.onEvent(new BrokerEvent.SessionTerminated("first", null, "expired", 0));
             hooks.onEvent(new BrokerEvent.SessionTerminated("second", null, "expired", 0));
 

@@ -22,7 +22,7 @@ class TargetTest {
     private static final String LARGE = "x".repeat(1 << 20);
 
     private final ScheduledExecutorService executor = Executors.newSingleThreadScheduledExecutor();
-    private final Figures figures = new Figures();
+    private final HookFigures figures = new HookFigures();
     private final BlockingQueue<Request> requests = new LinkedBlockingQueue<>();
     private final Target target = new Target(
             "http://slow", this::send, 1, 0, new Target.Surroundings(() -> SETTINGS, figures, executor, 10 << 20));

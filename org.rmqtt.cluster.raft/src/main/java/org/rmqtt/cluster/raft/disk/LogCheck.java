@@ -72,8 +72,8 @@ public final class LogCheck {
                     : new Place(file, Long.parseLong(name.group(1)), Long.parseLong(name.group(2)));
         }
 
-        Segment read() throws IOException {
-            return Segment.read(file, first);
+        RatisSegment read() throws IOException {
+            return RatisSegment.read(file, first);
         }
     }
 
@@ -100,7 +100,7 @@ public final class LogCheck {
     }
 
     private static void requireWhole(Place place, long last) throws IOException {
-        Segment segment = place.read();
+        RatisSegment segment = place.read();
         if (segment.next() <= last) {
             throw damaged(place, segment);
         }
@@ -114,7 +114,7 @@ public final class LogCheck {
     }
 
     private void open(Place place) throws IOException {
-        Segment segment = place.read();
+        RatisSegment segment = place.read();
         int used = segment.usedEnd();
         if (used > segment.wholeEnd()) {
             long behind = segment.lastBehindTheGap();
@@ -133,12 +133,12 @@ public final class LogCheck {
         disk.force(place.file);
     }
 
-    private static IOException damaged(Place place, Segment segment) {
+    private static IOException damaged(Place place, RatisSegment segment) {
         return new IOException("log segment " + place.file + " is damaged at log entry " + segment.next() + ", byte "
                 + segment.wholeEnd() + "; " + Advice.JOIN_ANEW);
     }
 
-    private void cut(Path file, Segment segment, int used) throws IOException {
+    private void cut(Path file, RatisSegment segment, int used) throws IOException {
         Path copies = Files.createDirectories(group.resolve("torn"));
         Path copy = copies.resolve(file.getFileName() + ".from-entry-" + segment.next());
         try (OutputStream out = disk.write(copy)) {

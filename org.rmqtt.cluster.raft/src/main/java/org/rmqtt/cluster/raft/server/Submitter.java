@@ -58,7 +58,7 @@ public final class Submitter implements AutoCloseable {
     private final Supplier<RaftSettings.Submit> settings;
     private final Supplier<RaftNode> node;
     private final Forwarding forwarding;
-    private final Places places;
+    private final PlacedEntries places;
     private final Breaker breaker;
     private final WaitingQueue queue = new WaitingQueue();
     private final UnderWay underWay = new UnderWay();
@@ -84,7 +84,7 @@ public final class Submitter implements AutoCloseable {
         this.settings = settings;
         this.node = node;
         forwarding = new Forwarding(network);
-        places = new Places(replica::last);
+        places = new PlacedEntries(replica::last);
         replica.onApplied(places::onApplied);
         breaker = new Breaker(settings);
         thread = new Thread(this::run, "rmqtt-raft-submit");

@@ -33,7 +33,7 @@ public final class DiskJournal implements Journal, Closeable {
 
     private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
-    /** Two blocks of {@link Places}: the records of one session lie far apart, and what is between them is read for nothing. */
+    /** Two blocks of {@link SegmentIndex}: the records of one session lie far apart, and what is between them is read for nothing. */
     private static final int READ_BYTES = 8 * 1024;
 
     /** What nobody waits for is written this much later: most messages are acknowledged by then, and never written. */
@@ -66,7 +66,7 @@ public final class DiskJournal implements Journal, Closeable {
     private final Counts counts = new Counts(LOG::error);
     private volatile long mostBytes;
     private Folder folder;
-    private volatile Store store;
+    private volatile SegmentStore store;
     private volatile GroupCommit groups;
     private Thread writer;
     private volatile Quota quota;
@@ -104,7 +104,7 @@ public final class DiskJournal implements Journal, Closeable {
     public void recover(Visitor visitor) throws IOException {
         end();
         folder = opener.open();
-        store = new Store(folder, counts);
+        store = new SegmentStore(folder, counts);
         try {
             quota = Quota.of(mostBytes, folder.total());
             groups = new GroupCommit(store, store.open());
@@ -318,7 +318,7 @@ public final class DiskJournal implements Journal, Closeable {
     /** What it has at this moment, by name. */
     public Map<String, Long> gauges() {
         Map<String, Long> gauges = new LinkedHashMap<>();
-        Store open = store;
+        SegmentStore open = store;
         if (open != null) {
             List<Segments.Use> uses = open.segments().uses();
             gauges.put("storage.records", open.segments().records());
@@ -370,7 +370,7 @@ public final class DiskJournal implements Journal, Closeable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        try (Store open = store) {
+        try (SegmentStore open = store) {
             if (!writer.isAlive() && failure.isEmpty() && groups.intake().last() > 0) {
                 open.finish(groups.intake().last());
             }

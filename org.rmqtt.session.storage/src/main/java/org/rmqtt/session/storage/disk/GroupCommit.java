@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 final class GroupCommit {
     private static final Logger LOG = LoggerFactory.getLogger(GroupCommit.class);
 
-    private final Store store;
+    private final SegmentStore store;
     private final Intake intake;
 
     // guarded by this
@@ -30,7 +30,7 @@ final class GroupCommit {
      *
      * @param last a number that no record has had, and none above it
      */
-    GroupCommit(Store store, long last) {
+    GroupCommit(SegmentStore store, long last) {
         this.store = store;
         intake = new Intake(last);
     }

@@ -15,7 +15,7 @@ public final class JournalFiller implements Closeable {
     private static final long GROUP_BYTES = 8L * 1024 * 1024;
 
     private final DiskFolder folder;
-    private final Store store;
+    private final SegmentStore store;
     private Group group = new Group();
     private long last;
     private boolean isFinished;
@@ -27,9 +27,9 @@ public final class JournalFiller implements Closeable {
      */
     public JournalFiller(Path path) throws IOException {
         folder = new DiskFolder(path, 0);
-        store = new Store(folder, new Counts(damage -> {}));
+        store = new SegmentStore(folder, new Counts(damage -> {}));
         try {
-            Store.beginFilling(folder);
+            SegmentStore.beginFilling(folder);
         } catch (IOException e) {
             folder.close();
             throw e;
@@ -63,14 +63,14 @@ public final class JournalFiller implements Closeable {
     public void finish(long itsLast) throws IOException {
         write();
         store.finish(Math.max(last, itsLast));
-        Store.endFilling(folder);
+        SegmentStore.endFilling(folder);
         isFinished = true;
     }
 
     @Override
     public void close() throws IOException {
         if (!isFinished) {
-            Store.giveUpFilling(folder);
+            SegmentStore.giveUpFilling(folder);
         }
         store.close();
     }

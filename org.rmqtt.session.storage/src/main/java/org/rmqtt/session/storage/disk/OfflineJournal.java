@@ -13,11 +13,11 @@ public final class OfflineJournal implements Closeable {
     /** Less is not worth a file. */
     private static final long LEAST_BYTES = 64 * 1024;
 
-    private final Store store;
+    private final SegmentStore store;
     private final long last;
 
     private OfflineJournal(Folder folder, Consumer<String> damages) throws IOException {
-        store = new Store(folder, new Counts(damages));
+        store = new SegmentStore(folder, new Counts(damages));
         try {
             last = store.open();
         } catch (IOException | RuntimeException e) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
-/** A file with records, and what is known of them in memory: some bits each. Guarded by the lock of {@link Store}. */
+/** A file with records, and what is known of them in memory: some bits each. Guarded by the lock of {@link SegmentStore}. */
 final class Segment {
     /** Entries with dropped numbers that are so near to each other are found from one place. */
     static final int NEAR = 4096;
@@ -18,7 +18,7 @@ final class Segment {
     /** Where the last whole entry ends. */
     long length;
 
-    private final Places places = new Places();
+    private final SegmentIndex places = new SegmentIndex();
 
     /** Records that are in the file; numbers are counted from that of the header. */
     private final RoaringBitmap present = new RoaringBitmap();

@@ -44,7 +44,7 @@ class CrashTest {
         /** What may be found after a crash, each with what was told by then. */
         private List<Map<Long, Integer>> possible = new ArrayList<>(List.of(Map.of()));
 
-        private Store store;
+        private SegmentStore store;
         private GroupCommit groups;
         private long lastNumber;
 
@@ -82,7 +82,7 @@ class CrashTest {
             if (random.nextInt(10) == 0) {
                 disk.losePowerAfter(random.nextInt(20));
             }
-            store = new Store(disk.folder(), new Counts(damage -> {}));
+            store = new SegmentStore(disk.folder(), new Counts(damage -> {}));
             long last = store.open();
             Map<Long, Integer> found = new TreeMap<>();
             store.visit((number, record) -> found.put(number, content(record)));

@@ -155,7 +155,7 @@ class DamageTest {
     @Test
     void filesOfDroppedRecordsGo() throws IOException {
         try (DiskFolder open = new DiskFolder(folder)) {
-            Store store = new Store(open, new Counts(damage -> {}));
+            SegmentStore store = new SegmentStore(open, new Counts(damage -> {}));
             GroupCommit groups = new GroupCommit(store, store.open());
             for (int i = 0; i < 100; i++) {
                 long number = groups.intake().append(() -> new byte[10_000]);

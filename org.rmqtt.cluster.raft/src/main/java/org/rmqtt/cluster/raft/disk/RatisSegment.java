@@ -13,7 +13,7 @@ import java.util.zip.CRC32C;
  * The bytes of one segment of Ratis' log: a header, then for each entry its length as a varint, the entry, and a CRC-32C over
  * both. Behind the last entry are zeros that Ratis has written in advance, or nothing.
  */
-final class Segment {
+final class RatisSegment {
     private static final byte[] HEADER = "RaftLog1".getBytes(US_ASCII);
     private static final int CHECK_SUM = 4;
     private static final int TERM = 1 << 3;
@@ -28,7 +28,7 @@ final class Segment {
     /** An entry that is whole: the byte behind it, and what it says of itself. */
     private record Entry(int end, long term, long index) {}
 
-    private Segment(byte[] bytes, long first) {
+    private RatisSegment(byte[] bytes, long first) {
         this.bytes = bytes;
         next = first;
         if (Arrays.mismatch(bytes, HEADER) == HEADER.length || Arrays.equals(bytes, HEADER)) {
@@ -43,8 +43,8 @@ final class Segment {
     }
 
     /** Reads a segment that begins with a certain entry. */
-    static Segment read(Path file, long first) throws IOException {
-        return new Segment(Files.readAllBytes(file), first);
+    static RatisSegment read(Path file, long first) throws IOException {
+        return new RatisSegment(Files.readAllBytes(file), first);
     }
 
     /** Where the entries end that are whole and follow one another from the first on. */

@@ -11,14 +11,14 @@ import org.apache.ratis.server.protocol.TermIndex;
  * What becomes of entries whose places in the log are known. This node's own log tells: it applies such an entry, or an entry
  * of a later term, and then it is lost, as terms never fall along a log (Raft §5.4). Thread-safe.
  */
-final class Places {
+final class PlacedEntries {
     private record Entry(TermIndex place, CompletableFuture<Outcome> outcome) {}
 
     private final Supplier<TermIndex> applied;
     private final List<Entry> entries = new ArrayList<>();
 
     /** Begins with somebody who knows what was applied last, or null. */
-    Places(Supplier<TermIndex> applied) {
+    PlacedEntries(Supplier<TermIndex> applied) {
         this.applied = applied;
     }
 

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** What all nodes have answered: each an object, or a text that says why it has not. */
-record Gathered(Map<Long, Object> answers) {
+record NodeAnswers(Map<Long, Object> answers) {
     private Stream<JsonElement> each(String field) {
         return answers.values().stream().filter(JsonObject.class::isInstance).map(answer -> ((JsonObject) answer)
                 .get(field));

@@ -16,7 +16,7 @@ import org.rmqtt.bridge.Parcel;
  * Writes batches to one entry. A record is known by its microsecond: it gets the one in which it was received, or the next
  * that is free, and a record that is found there with its id is not written again.
  */
-final class EntryWriter {
+final class BatchWriter {
     /** Each record is a header, and the server takes a hundred. */
     private static final int MOST_RECORDS = 80;
 
@@ -39,7 +39,7 @@ final class EntryWriter {
     /** Until then the server may still be at the last batch of the connection before. */
     private final long settledNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
 
-    EntryWriter(ReductLink link, String path) {
+    BatchWriter(ReductLink link, String path) {
         this.link = link;
         this.path = path;
     }

@@ -7,8 +7,8 @@ import java.util.Comparator;
 import java.util.stream.Stream;
 
 /** The folders of the processes that are measured. */
-public final class Folders {
-    private Folders() {}
+public final class ProcessFolders {
+    private ProcessFolders() {}
 
     /** Deletes a folder with all that is in it. */
     public static void delete(Path folder) throws IOException {

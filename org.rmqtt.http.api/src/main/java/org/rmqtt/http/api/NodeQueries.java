@@ -26,16 +26,16 @@ import org.slf4j.LoggerFactory;
  * Asks nodes, this one and others, and gathers what they say. A node that does not answer in time has a text in its place
  * that says why. Any thread.
  */
-final class Fleet {
+final class NodeQueries {
     /** What nodes ask each other here goes under this subject. */
     static final String SUBJECT = HttpApi.NAME;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Fleet.class);
+    private static final Logger LOG = LoggerFactory.getLogger(NodeQueries.class);
     private static final long PATIENCE_SECONDS = 5;
 
     private final long self;
     private final BiFunction<String, JsonObject, CompletionStage<JsonElement>> local;
-    private final Internals internals;
+    private final TaskFigures internals;
     private final Map<String, Action> actions = new ConcurrentHashMap<>();
     private volatile PeerNetwork network;
 
@@ -48,7 +48,7 @@ final class Fleet {
      * @param local what this node does when it is asked for something by name
      * @param internals what counts the questions that are under way
      */
-    Fleet(long self, BiFunction<String, JsonObject, CompletionStage<JsonElement>> local, Internals internals) {
+    NodeQueries(long self, BiFunction<String, JsonObject, CompletionStage<JsonElement>> local, TaskFigures internals) {
         this.self = self;
         this.local = local;
         this.internals = internals;
@@ -106,8 +106,8 @@ final class Fleet {
     }
 
     /** Asks all nodes for an object with lists and numbers. */
-    CompletionStage<Gathered> gather(String what, JsonObject with) {
-        return askAll(what, with).thenApply(Gathered::new);
+    CompletionStage<NodeAnswers> gather(String what, JsonObject with) {
+        return askAll(what, with).thenApply(NodeAnswers::new);
     }
 
     /** Asks one node; fails with what is to be said if it does not answer. */

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 
-class PlacesTest {
+class PlacedEntriesTest {
     private TermIndex last;
-    private final Places places = new Places(() -> last);
+    private final PlacedEntries places = new PlacedEntries(() -> last);
 
     private void apply(long term, long index) {
         last = TermIndex.valueOf(term, index);

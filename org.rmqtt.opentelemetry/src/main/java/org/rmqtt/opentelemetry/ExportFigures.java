@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the plug-in has done. Any thread. */
-final class Tally {
+final class ExportFigures {
     final LongAdder exported = new LongAdder();
     final LongAdder failed = new LongAdder();
     final LongAdder rejected = new LongAdder();

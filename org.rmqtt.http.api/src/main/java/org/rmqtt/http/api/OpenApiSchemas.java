@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** Makes the schemas of OpenAPI from the short form that {@code schemas.properties} explains. */
-final class Schemas {
-    private Schemas() {}
+final class OpenApiSchemas {
+    private OpenApiSchemas() {}
 
     static Map<String, String> read(String resource) {
-        try (InputStream in = Schemas.class.getResourceAsStream(resource)) {
+        try (InputStream in = OpenApiSchemas.class.getResourceAsStream(resource)) {
             Properties lines = new Properties();
             lines.load(in);
             return new TreeMap<>(
@@ -71,7 +71,9 @@ final class Schemas {
             case '<' ->
                 Json.of(
                         "anyOf",
-                        Arrays.stream(inner.split(",")).map(Schemas::type).toList());
+                        Arrays.stream(inner.split(","))
+                                .map(OpenApiSchemas::type)
+                                .toList());
             default -> named(text);
         };
     }

@@ -5,7 +5,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 
 /** What the command line asks for, other than to start a node. */
-interface Request {
+interface ToolRequest {
     /**
      * Asks, and waits for the answer.
      *

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class FoldersTest {
+class FolderTreesTest {
     @TempDir
     Path directory;
 
@@ -19,7 +19,7 @@ class FoldersTest {
         Path other = Files.writeString(directory.resolve("other"), "stays");
         Files.createSymbolicLink(folder.resolve("link"), other);
 
-        Folders.delete(directory.resolve("cache"));
+        FolderTrees.delete(directory.resolve("cache"));
 
         assertThat(directory.resolve("cache")).doesNotExist();
         assertThat(other).hasContent("stays");
@@ -27,7 +27,7 @@ class FoldersTest {
 
     @Test
     void isContentWithoutIt() throws IOException {
-        Folders.delete(directory.resolve("none"));
+        FolderTrees.delete(directory.resolve("none"));
 
         assertThat(directory).isEmptyDirectory();
     }

@@ -5,7 +5,7 @@ import java.util.Map;
 import org.rmqtt.api.broker.HistogramView;
 
 /** What the past is shown with besides the figures: the heap, and how long messages took since the last look. One thread. */
-final class Moments {
+final class HeapAndLatency {
     private static final double MOST = 0.99;
 
     private long[] before = {};

@@ -11,7 +11,7 @@ import org.rmqtt.api.mqtt.Topics;
  * @param urls who is told
  * @param topics topic filters; empty: all topics. They count for events that have a topic
  */
-record Rule(HookEvent event, String action, List<String> urls, List<String> topics) {
+record HookRule(HookEvent event, String action, List<String> urls, List<String> topics) {
     boolean wants(String topic) {
         if (topics.isEmpty() || topic == null) {
             return true;

@@ -7,7 +7,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Says why a peer was refused: at once when the reason is new, then once a minute. Thread-safe. */
-final class RefusalLog {
+final class PeerRefusalLog {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcPeerNetwork.class);
     private static final long PAUSE = Duration.ofMinutes(1).toNanos();
     private static final int MOST = 1024;

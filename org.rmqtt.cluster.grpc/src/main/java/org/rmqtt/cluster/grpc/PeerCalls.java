@@ -21,7 +21,7 @@ import java.util.Arrays;
  * Ask   a question and an answer; metadata carries the subject
  * </pre>
  */
-final class Wire {
+final class PeerCalls {
     static final String SERVICE = "rmqtt.peer.v1.Peer";
 
     private static final MethodDescriptor.Marshaller<byte[]> BYTES = new BytesMarshaller();
@@ -34,7 +34,7 @@ final class Wire {
 
     static final CallOptions LANE_OPTIONS = CallOptions.DEFAULT.withOnReadyThreshold(READY_BYTES);
 
-    private Wire() {}
+    private PeerCalls() {}
 
     private static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()

@@ -16,14 +16,14 @@ import org.xml.sax.helpers.DefaultHandler;
  * Does beside the start what the start would come to a moment later. The way to the first client is a single thread most of the
  * time, and another core has nothing to do.
  */
-final class Ahead {
+final class Preloader {
     /** Something that is of use, and not needed. */
     @FunctionalInterface
     interface Work {
         void run() throws IOException;
     }
 
-    private Ahead() {}
+    private Preloader() {}
 
     static Thread begin(String name, Work work) {
         Thread thread = new Thread(
@@ -31,7 +31,7 @@ final class Ahead {
                     try {
                         work.run();
                     } catch (IOException e) {
-                        LoggerFactory.getLogger(Ahead.class).debug("{} has ended early", name, e);
+                        LoggerFactory.getLogger(Preloader.class).debug("{} has ended early", name, e);
                     }
                 },
                 name);

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The segment files of a journal. One thread writes; others may read meanwhile, and one may make room. */
-final class Store implements Closeable {
-    private static final Logger LOG = LoggerFactory.getLogger(Store.class);
+final class SegmentStore implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(SegmentStore.class);
     private static final int SCAN_BYTES = 1024 * 1024;
 
     /** A file that is there while a folder is being filled. */
@@ -34,7 +34,7 @@ final class Store implements Closeable {
     /** The end of the last file may have something that does not count. */
     private boolean isSpoiled;
 
-    Store(Folder folder, Counts counts) {
+    SegmentStore(Folder folder, Counts counts) {
         this.folder = folder;
         this.counts = counts;
         compactor = new Compactor(folder, segments, counts);

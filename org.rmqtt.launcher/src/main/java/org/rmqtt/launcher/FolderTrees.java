@@ -8,8 +8,8 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /** Folders as a whole. */
-final class Folders {
-    private Folders() {}
+final class FolderTrees {
+    private FolderTrees() {}
 
     /** Deletes a folder and all in it, if it is there. */
     static void delete(Path folder) throws IOException {

@@ -6,9 +6,9 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.HistogramView;
 
-class MomentsTest {
+class HeapAndLatencyTest {
     private static final double[] BOUNDS = {0.001, 0.01, 0.1};
-    private final Moments moments = new Moments();
+    private final HeapAndLatency moments = new HeapAndLatency();
 
     private long latency(long... counts) {
         return moments.with(Map.of(), new HistogramView(BOUNDS, counts, 0)).get("delivery.latency.p99_us");

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the plug-in has done. Any thread. */
-final class Figures {
+final class HookFigures {
     final LongAdder sent = new LongAdder();
     final LongAdder retried = new LongAdder();
     final LongAdder refused = new LongAdder();

@@ -7,11 +7,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Who may ask: who has a token, or without one who is on this machine. */
-final class Admission {
+final class ApiGate {
     private static final String BEARER = "Bearer ";
     private static final Set<String> LOCAL_NAMES = Set.of("localhost", "127.0.0.1", "[::1]");
 
-    private Admission() {}
+    private ApiGate() {}
 
     /**
      * Lets a request pass.

@@ -25,20 +25,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Turns events into JSON and hands them to the targets of their rules. Events come on one thread at a time, alarms on another. */
-final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
+final class EventDispatcher implements BrokerListener, AlarmListener, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(EventDispatcher.class);
     private static final long DRAIN_SECONDS = 3;
 
     private final long nodeId;
     private final Gson gson = new GsonBuilder().disableHtmlEscaping().create();
-    private final Figures figures = new Figures();
+    private final HookFigures figures = new HookFigures();
     private final ScheduledExecutorService executor;
     private final HttpClient client;
     private volatile HookSettings settings;
-    private volatile Map<Class<? extends BrokerEvent>, List<Rule>> rules;
+    private volatile Map<Class<? extends BrokerEvent>, List<HookRule>> rules;
     private volatile Map<String, Target> targets = Map.of();
 
-    Hooks(long nodeId, HookSettings settings) {
+    EventDispatcher(long nodeId, HookSettings settings) {
         this.nodeId = nodeId;
         AtomicInteger number = new AtomicInteger();
         ScheduledThreadPoolExecutor pool = new ScheduledThreadPoolExecutor(settings.workerThreads(), task -> {
@@ -92,12 +92,12 @@ final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
 
     @Override
     public void onEvent(BrokerEvent event) {
-        List<Rule> wanted = rules.get(event.getClass());
+        List<HookRule> wanted = rules.get(event.getClass());
         if (wanted == null || isOfSystem(event)) {
             return;
         }
         Map<String, Object> fields = null;
-        for (Rule rule : wanted) {
+        for (HookRule rule : wanted) {
             if (rule.wants(event.topic())) {
                 fields = fields == null ? EventFields.of(nodeId, event) : fields;
                 send(rule, event.clientId(), json(rule, event, fields));
@@ -108,7 +108,7 @@ final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
     @Override
     public void onAlarm(Alarm alarm) {
         boolean isOver = alarm.untilMillis() != 0;
-        for (Rule rule : settings.rules()) {
+        for (HookRule rule : settings.rules()) {
             if (rule.event() == (isOver ? HookEvent.ALARM_CLEARED : HookEvent.ALARM_RAISED)) {
                 Map<String, Object> shown = new LinkedHashMap<>();
                 shown.put("action", rule.action());
@@ -124,7 +124,7 @@ final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
     }
 
     /** What has the same key stays in order. */
-    private void send(Rule rule, String key, String json) {
+    private void send(HookRule rule, String key, String json) {
         for (String url : rule.urls()) {
             Target target = targets.get(url);
             if (target != null) {
@@ -140,7 +140,7 @@ final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
                 && !(event instanceof BrokerEvent.MessagePublished);
     }
 
-    private String json(Rule rule, BrokerEvent event, Map<String, Object> fields) {
+    private String json(HookRule rule, BrokerEvent event, Map<String, Object> fields) {
         Map<String, Object> shown = new LinkedHashMap<>();
         shown.put("action", rule.action());
         shown.putAll(fields);
@@ -151,7 +151,7 @@ final class Hooks implements BrokerListener, AlarmListener, AutoCloseable {
         return gson.toJson(shown);
     }
 
-    Figures figures() {
+    HookFigures figures() {
         return figures;
     }
 

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
  * What goes on inside this node, by RMQTT's names: its gRPC calls are questions between nodes here, its executors the session
  * loops and the threads of the API. Any thread.
  */
-final class Internals {
-    private final Figures figures;
+final class TaskFigures {
+    private final NodeFigures figures;
     private final ScheduledThreadPoolExecutor executor;
     private final AtomicInteger asked = new AtomicInteger();
     private final AtomicInteger answering = new AtomicInteger();
 
-    Internals(Figures figures, ScheduledThreadPoolExecutor executor) {
+    TaskFigures(NodeFigures figures, ScheduledThreadPoolExecutor executor) {
         this.figures = figures;
         this.executor = executor;
     }

@@ -10,7 +10,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.plugin.PluginFigures;
 
 /** The figures of this node, of its plug-ins and of its virtual machine. Any thread. */
-final class Figures {
+final class NodeFigures {
     /** What is the same on all nodes, so that a sum takes the highest and does not add. */
     private static final Set<String> REPLICATED =
             Set.of("topics", "routes", "retaineds", "cluster.copies", "cluster.copies.one");
@@ -19,7 +19,7 @@ final class Figures {
     private final Supplier<List<PluginFigures>> plugins;
     private final JvmFigures jvm;
 
-    Figures(BrokerRuntime runtime, Supplier<List<PluginFigures>> plugins, JvmFigures jvm) {
+    NodeFigures(BrokerRuntime runtime, Supplier<List<PluginFigures>> plugins, JvmFigures jvm) {
         this.runtime = runtime;
         this.plugins = plugins;
         this.jvm = jvm;

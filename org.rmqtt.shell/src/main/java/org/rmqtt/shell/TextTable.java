@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /** Rows whose columns stand below each other, or as JSON a list of objects. To pipes and other shells of Gogo it is its text. */
-final class Table implements CharSequence {
+final class TextTable implements CharSequence {
     static final Gson GSON = new GsonBuilder()
             .disableHtmlEscaping()
             .serializeNulls()
@@ -25,11 +25,11 @@ final class Table implements CharSequence {
     private transient String shown;
 
     /** Gson makes the tables of other nodes with this. */
-    Table() {
+    TextTable() {
         this(new String[0]);
     }
 
-    Table(String... heads) {
+    TextTable(String... heads) {
         this.heads = List.of(heads);
     }
 
@@ -43,7 +43,7 @@ final class Table implements CharSequence {
     }
 
     /** Adds the rows of another node. */
-    void add(Table other) {
+    void add(TextTable other) {
         rows.addAll(other.rows);
         shown = null;
         troubles.addAll(other.troubles);
@@ -81,7 +81,7 @@ final class Table implements CharSequence {
 
     private String text() {
         List<List<String>> lines = Stream.concat(Stream.of(heads), rows.stream().map(row -> row.stream()
-                        .map(Table::printable)
+                        .map(TextTable::printable)
                         .toList()))
                 .toList();
         int[] widths = new int[heads.size()];

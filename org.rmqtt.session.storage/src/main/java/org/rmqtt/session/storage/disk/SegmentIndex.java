@@ -7,7 +7,7 @@ import org.roaringbitmap.RoaringBitmap;
  * Where the records of a segment are: the place of one in every 4 KB, which is enough to find the others with one read. Numbers
  * are those of {@link EntrySums}, unsigned and growing.
  */
-final class Places {
+final class SegmentIndex {
     private static final int BLOCK_BYTES = 4096;
     private static final int LEAST_ROOM = 16;
 

@@ -5,8 +5,8 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.LongAdder;
 
 /** What the plug-in counts, over all changes of its settings. Thread-safe. */
-record Tally(LongAdder requests, LongAdder retries, LongAdder errors, LongAdder unsent, LongAdder open) {
-    Tally() {
+record AuthFigures(LongAdder requests, LongAdder retries, LongAdder errors, LongAdder unsent, LongAdder open) {
+    AuthFigures() {
         this(new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder(), new LongAdder());
     }
 

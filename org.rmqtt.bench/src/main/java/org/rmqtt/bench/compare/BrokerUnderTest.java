@@ -24,7 +24,7 @@ import org.rmqtt.bench.load.BrokerCpu;
  * @param folder for what it writes
  * @param isJvm whether jcmd understands it
  */
-record Broker(
+record BrokerUnderTest(
         String name, List<String> command, Map<String, String> environment, int port, Path folder, boolean isJvm) {
     private static final long PATIENCE_SECONDS = 60;
     private static final int SETTLE_STEP_MILLIS = 300;
@@ -85,8 +85,8 @@ record Broker(
             }
         }
 
-        Broker broker() {
-            return Broker.this;
+        BrokerUnderTest broker() {
+            return BrokerUnderTest.this;
         }
 
         long pid() {
