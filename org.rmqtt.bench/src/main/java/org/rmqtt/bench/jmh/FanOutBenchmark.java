@@ -23,14 +23,14 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.delivery.Deliveries;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /** Routing one message to the subscribers of its topic on one loop, up to the door of their sessions. */
 @State(Scope.Benchmark)
@@ -55,7 +55,7 @@ public class FanOutBenchmark {
 
     private final OnlyLoop loop = new OnlyLoop();
     private final Map<String, LocalClient> clients = new HashMap<>();
-    private Deliveries deliveries;
+    private NodeDelivery deliveries;
     private long delivered;
 
     /** Subscribes everybody. */
@@ -64,8 +64,8 @@ public class FanOutBenchmark {
         RoutingTable table = new RoutingTable(1, 1, clients::get);
         BrokerState state = new BrokerState(table);
         long index = 1;
-        Reply up = state.apply(index, new Command.NodeUp(1, 1, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 1));
-        Command.NodeRef node = ((Reply.Up) up).node();
+        CommandReply up = state.apply(index, new Command.NodeUp(1, 1, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 1));
+        Command.NodeRef node = ((CommandReply.Up) up).node();
         TopicFilter filter = TopicFilter.parse(MESSAGE.topic()).orElseThrow();
         for (int i = 0; i < subscribers; i++) {
             String id = "s" + i;
@@ -82,7 +82,7 @@ public class FanOutBenchmark {
                             List.of(new Command.Filter(filter, SubscriptionOptions.of(QoS.AT_MOST_ONCE))),
                             false));
         }
-        deliveries = new Deliveries(List.of(loop), new Routing(table));
+        deliveries = new NodeDelivery(List.of(loop), new Routing(table));
     }
 
     /** Routes one message. */

@@ -24,8 +24,8 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.peer.RetainedCopies;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.wire.PresenceProto;
@@ -52,13 +52,13 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private Terms terms;
 
     /** Before the node starts alone; the gate is asked for later. */
-    public BroadcastNode(ClusterParts parts, Services services, Cluster cluster, Supplier<LoopContexts> gate) {
+    public BroadcastNode(ClusterParts parts, SessionServices services, Cluster cluster, Supplier<LoopContexts> gate) {
         this.gate = gate;
         host = new OwnNode(
                 parts.nodeId(),
                 parts.loops(),
                 services,
-                parts.deliveries(),
+                parts.nodeDelivery(),
                 cluster,
                 parts.counters(),
                 new RetainedCopies(parts.retained(), parts.counters()),

@@ -56,7 +56,7 @@ final class Inflow {
     Inflow(OwnNode host, long node) {
         this.host = host;
         this.node = node;
-        delivery = host.deliveries().on(host.loopFor(node));
+        delivery = host.nodeDelivery().on(host.loopFor(node));
     }
 
     /** A frame has come; {@code reply} gets acknowledgements. */

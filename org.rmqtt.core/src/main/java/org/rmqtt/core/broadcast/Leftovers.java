@@ -88,7 +88,7 @@ final class Leftovers {
         if (!isOldest) {
             return false;
         }
-        LoopDelivery delivery = host.deliveries().on(link.loop());
+        LoopDelivery delivery = host.nodeDelivery().on(link.loop());
         PeerHub hub = host.cluster().hub();
         Ticket ticket = Ticket.relayed();
         ticket.add();

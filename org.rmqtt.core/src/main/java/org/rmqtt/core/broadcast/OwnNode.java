@@ -9,14 +9,14 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.cluster.Cluster;
-import org.rmqtt.core.delivery.Deliveries;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.RetainedCopies;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /**
  * What the parts of this package use of their node.
@@ -27,8 +27,8 @@ import org.rmqtt.core.state.Reply;
 record OwnNode(
         long id,
         List<SessionLoop> loops,
-        Services services,
-        Deliveries deliveries,
+        SessionServices services,
+        NodeDelivery nodeDelivery,
         Cluster cluster,
         Counters counters,
         RetainedCopies retained,
@@ -40,8 +40,8 @@ record OwnNode(
         return loops.get((int) (peer % loops.size()));
     }
 
-    CompletableFuture<Reply> submit(Command command) {
-        CompletableFuture<Reply> reply = new CompletableFuture<>();
+    CompletableFuture<CommandReply> submit(Command command) {
+        CompletableFuture<CommandReply> reply = new CompletableFuture<>();
         services.log().submit(command, reply::complete);
         return reply;
     }
@@ -80,7 +80,7 @@ record OwnNode(
     /** Runs a step on a loop when that has what the others have routed until now. */
     <T> CompletableFuture<T> behindMessages(SessionLoop loop, Consumer<CompletableFuture<T>> step) {
         CompletableFuture<T> done = new CompletableFuture<>();
-        loop.execute(() -> deliveries.on(loop).whenHandedOver(() -> loop.execute(() -> step.accept(done))));
+        loop.execute(() -> nodeDelivery.on(loop).whenHandedOver(() -> loop.execute(() -> step.accept(done))));
         return done;
     }
 

@@ -31,8 +31,8 @@ import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.InnerIds;
-import org.rmqtt.core.state.Reply;
 
 /**
  * The queue for one other node: a persistent session that subscribes to what that node wants. So a publisher is acknowledged when that
@@ -140,7 +140,7 @@ final class PeerLink extends InnerConnection {
                         host.services().node(), own.clientId(), own.epoch(), own.nextCommandNumber(), removed));
             }
             OwnNode.all(commands.stream().map(host::submit)).thenAccept(replies -> {
-                if (replies.stream().anyMatch(Reply.Refused.class::isInstance)) {
+                if (replies.stream().anyMatch(CommandReply.Refused.class::isInstance)) {
                     disconnect();
                 }
                 done.complete(null);

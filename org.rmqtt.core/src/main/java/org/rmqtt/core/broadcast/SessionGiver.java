@@ -11,14 +11,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.cluster.SessionParts;
+import org.rmqtt.core.cluster.handover.SessionParts;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.CommandCodec;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.wire.PresenceProto;
 import org.rmqtt.wire.ResponseProto;
@@ -138,7 +138,7 @@ final class SessionGiver {
     }
 
     /** As if the client connected and left again: its will is seen to, and the time of its session begins anew. */
-    CompletableFuture<Reply> claim(Session session, long expirySeconds, int maxQueue) {
+    CompletableFuture<CommandReply> claim(Session session, long expirySeconds, int maxQueue) {
         long now = System.currentTimeMillis();
         return host.submit(new Command.Claim(
                         host.services().node(),
@@ -151,7 +151,7 @@ final class SessionGiver {
                         now))
                 .thenComposeAsync(
                         reply -> {
-                            if (!(reply instanceof Reply.Claimed claim)) {
+                            if (!(reply instanceof CommandReply.Claimed claim)) {
                                 throw new IllegalStateException("the node cannot take the session in now");
                             }
                             session.takeOver(claim.epoch());
@@ -221,8 +221,8 @@ final class SessionGiver {
     }
 
     /** Ends a session that goes on elsewhere. What only it has got, for its client alone or for a group, is sent on. */
-    CompletableFuture<Reply> discard(Session session, Predicate<SessionContent.Entry> isOnlyHere) {
-        LoopDelivery delivery = host.deliveries().on(session.loop());
+    CompletableFuture<CommandReply> discard(Session session, Predicate<SessionContent.Entry> isOnlyHere) {
+        LoopDelivery delivery = host.nodeDelivery().on(session.loop());
         return host.<SessionContent>behindMessages(
                         session.loop(), done -> session.transfer().copy(copy -> {
                             SessionContent left = session.transfer().take();
@@ -244,7 +244,7 @@ final class SessionGiver {
                 .thenCompose(left -> terminate(session));
     }
 
-    private CompletableFuture<Reply> terminate(Session session) {
+    private CompletableFuture<CommandReply> terminate(Session session) {
         return host.submit(new Command.Terminated(
                 host.services().node(), session.clientId(), session.epoch(), System.currentTimeMillis()));
     }

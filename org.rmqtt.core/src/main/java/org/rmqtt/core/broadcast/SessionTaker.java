@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.cluster.SessionParts;
+import org.rmqtt.core.cluster.handover.SessionParts;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.wire.PresenceProto;
 import org.rmqtt.wire.RequestProto;
 import org.rmqtt.wire.ResponseProto;
@@ -288,8 +288,8 @@ final class SessionTaker implements SessionFetcher {
                     })
                     .thenAcceptAsync(
                             reply -> {
-                                require(reply instanceof Reply.Imported);
-                                session.rebase(((Reply.Imported) reply).epoch());
+                                require(reply instanceof CommandReply.Imported);
+                                session.rebase(((CommandReply.Imported) reply).epoch());
                                 session.keepAll();
                             },
                             session.loop()::execute);

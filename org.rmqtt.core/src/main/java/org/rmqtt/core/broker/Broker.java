@@ -13,9 +13,9 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.ConnectLimits;
-import org.rmqtt.core.client.ConnectionCloser;
 import org.rmqtt.core.client.LoopConnections;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.client.LoopDisconnector;
 import org.rmqtt.core.client.NodeAccess;
 import org.rmqtt.core.client.ReadingHold;
 import org.rmqtt.core.cluster.Cluster;
@@ -24,12 +24,10 @@ import org.rmqtt.core.cluster.PublisherHold;
 import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.delivery.Deliveries;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.event.Events;
 import org.rmqtt.core.feed.Feeds;
-import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptClients;
 import org.rmqtt.core.keep.KeptDelayed;
@@ -37,21 +35,23 @@ import org.rmqtt.core.keep.KeptInboxCopies;
 import org.rmqtt.core.keep.KeptInboxes;
 import org.rmqtt.core.keep.KeptRetained;
 import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.log.ObligationRunner;
+import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.ShownCounters;
-import org.rmqtt.core.obligation.ObligationRunner;
-import org.rmqtt.core.obligation.OpenWills;
+import org.rmqtt.core.plugin.Events;
+import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.LoopContext;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.session.SessionViews;
 import org.rmqtt.core.session.SessionWills;
 import org.slf4j.Logger;
@@ -75,10 +75,10 @@ final class Broker implements AutoCloseable {
     private final MemoryBudget memory = MemoryBudget.ofHeap();
     private final RetainedMessages retained = new RetainedMessages(memory);
     private final ConnectLimits limits = new ConnectLimits();
-    private final Deliveries deliveries;
+    private final NodeDelivery nodeDelivery;
     private final DelayedMessages delayed;
     private final Cluster cluster;
-    private final Services services;
+    private final SessionServices services;
     private final List<LoopContext> contexts = new ArrayList<>();
     private final List<LoopConnections> connections = new ArrayList<>();
     private final LoopContexts gate;
@@ -97,17 +97,17 @@ final class Broker implements AutoCloseable {
         events = new Events(counters, hooks, memory);
         memory.notices().countIn(counters);
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
-        deliveries = new Deliveries(loops, routing, memory);
+        nodeDelivery = new NodeDelivery(loops, routing, memory);
         delayed = new DelayedMessages(loops.get(0), this::publishDelayed, memory);
         LogSwitch log =
                 new LogSwitch(this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide();
         OpenWills wills = new OpenWills(memory);
-        services = new Services(log, registry, hooks, events, retained, delayed, side, wills);
+        services = new SessionServices(log, registry, hooks, events, retained, delayed, side, wills);
         ObligationRunner obligations = new ObligationRunner(nodeId, wills);
         obligations.start(log, this::willsOf);
         for (SessionLoop loop : loops) {
-            LoopDelivery delivery = deliveries.on(loop);
+            LoopDelivery delivery = nodeDelivery.on(loop);
             delivery.setRetained(retained::current);
             LoopContext context = new LoopContext(services, loop, delivery, counters.page(loop.index()));
             contexts.add(context);
@@ -118,7 +118,7 @@ final class Broker implements AutoCloseable {
                 loops,
                 log,
                 routing,
-                deliveries,
+                nodeDelivery,
                 registry,
                 this::shell,
                 obligations,
@@ -137,7 +137,7 @@ final class Broker implements AutoCloseable {
                 connections, limits, new NodeAccess(hooks, counters, connections, this::subscriptionsOf));
         feeds = new Feeds(nodeId, loops, gate, cluster);
         keptRetained = new KeptRetained(retained);
-        KeptInboxes inboxes = new KeptInboxes(deliveries, loops, registry, keptClients::sessionOf);
+        KeptInboxes inboxes = new KeptInboxes(nodeDelivery, loops, registry, keptClients::sessionOf);
         keptClients.whenMoved(() -> {
             inboxes.moved();
             feeds.poke();
@@ -198,7 +198,7 @@ final class Broker implements AutoCloseable {
 
     private void publishDelayed(Message message, Runnable whenAccepted) {
         route(message);
-        Ticket ticket = deliveries.on(loops.get(0)).ticket();
+        Ticket ticket = nodeDelivery.on(loops.get(0)).ticket();
         if (ticket == null) {
             whenAccepted.run();
         } else {
@@ -215,7 +215,7 @@ final class Broker implements AutoCloseable {
         return cluster.read(state -> Views.subscriptions(state, clientId));
     }
 
-    Services services() {
+    SessionServices services() {
         return services;
     }
 
@@ -287,11 +287,11 @@ final class Broker implements AutoCloseable {
     }
 
     Backlog backlog() {
-        return deliveries.backlog();
+        return nodeDelivery.backlog();
     }
 
-    Deliveries deliveries() {
-        return deliveries;
+    NodeDelivery nodeDelivery() {
+        return nodeDelivery;
     }
 
     ConnectLimits limits() {
@@ -315,12 +315,12 @@ final class Broker implements AutoCloseable {
         if (reason == ReasonCode.SERVER_SHUTTING_DOWN) {
             limits.shutDown();
         }
-        onAllLoops((each, done) -> ConnectionCloser.closeAll(each, reason, done), "told of the shutdown");
+        onAllLoops((each, done) -> LoopDisconnector.closeAll(each, reason, done), "told of the shutdown");
     }
 
     private void finishClients() {
         limits.shutDown();
-        onAllLoops(ConnectionCloser::finishAll, "brought to an end");
+        onAllLoops(LoopDisconnector::finishAll, "brought to an end");
     }
 
     private void holdClients(boolean held) {

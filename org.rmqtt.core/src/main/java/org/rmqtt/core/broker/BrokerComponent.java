@@ -23,11 +23,11 @@ import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
-import org.rmqtt.core.event.EventsHolder;
-import org.rmqtt.core.hook.HooksHolder;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.EventsHolder;
+import org.rmqtt.core.plugin.HooksHolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -70,7 +70,7 @@ public final class SharedSubscriptionComponent {
     void modified(Map<String, Object> properties) {
         try {
             Config config = new Settings("org.rmqtt.shared.subscription").as(Config.class, properties);
-            broker.deliveries()
+            broker.nodeDelivery()
                     .setPicker(new SharedStrategy(
                             SharedStrategy.Kind.of(config.strategy()), config.sticky__cache__size()));
         } catch (IllegalArgumentException e) {

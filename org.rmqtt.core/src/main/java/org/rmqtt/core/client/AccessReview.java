@@ -4,8 +4,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
-import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Hooks;
 
 /** Lets rules and users that change act on one connected client. Confined to its loop. */
 final class AccessReview {

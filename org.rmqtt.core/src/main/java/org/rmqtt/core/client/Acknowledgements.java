@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.session.Transfer;
+import org.rmqtt.core.session.SessionTransfer;
 
 /**
  * The acknowledgements to one publisher, in the order in which its messages came [MQTT-4.6.0-2..4]: one that waits for
@@ -14,7 +14,7 @@ final class Acknowledgements {
     private static final int MAX_WAITING = 4096;
 
     private final ClientConnection client;
-    private final Transfer transfer;
+    private final SessionTransfer transfer;
     private ArrayDeque<Waiting> waiting;
     private boolean held;
 
@@ -24,7 +24,7 @@ final class Acknowledgements {
         }
     }
 
-    Acknowledgements(ClientConnection client, Transfer transfer) {
+    Acknowledgements(ClientConnection client, SessionTransfer transfer) {
         this.client = client;
         this.transfer = transfer;
     }

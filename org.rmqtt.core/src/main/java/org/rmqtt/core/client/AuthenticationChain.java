@@ -12,8 +12,8 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
-import org.rmqtt.core.hook.Hooks;
-import org.rmqtt.core.hook.Ranked;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
 
 /** Asks the authenticators one after the other. Confined to the connection's loop. */
 final class AuthenticationChain {
@@ -77,7 +77,7 @@ final class AuthenticationChain {
         } catch (RuntimeException | LinkageError e) {
             stage = CompletableFuture.failedFuture(e);
         }
-        Later.orNow(
+        PluginAnswers.orNow(
                 loop,
                 stage,
                 decision -> {

@@ -10,8 +10,8 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
-import org.rmqtt.core.hook.Hooks;
-import org.rmqtt.core.hook.Ranked;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
 
 /** What one client may do: asks its own rules, then the authorisers, and keeps what they say. Confined to the client's loop. */
 final class Authorization {
@@ -185,7 +185,8 @@ final class Authorization {
                 return Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
             }
             hasWaited = true;
-            Later.on(loop, ((Verdict.Later) verdict).stage(), this::answered, failure -> answered(failed(failure)));
+            PluginAnswers.on(
+                    loop, ((Verdict.Later) verdict).stage(), this::answered, failure -> answered(failed(failure)));
             return null;
         }
 

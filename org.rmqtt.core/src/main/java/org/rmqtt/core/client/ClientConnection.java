@@ -179,7 +179,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** Tells listeners and the log of a request that is refused. */
     void denied(Authorization.Request request, Permission permission) {
         String reason = Objects.requireNonNullElse(permission.verdict().reason(), "an authoriser said no");
-        context.news().denied(client, request.action(), request.topic(), reason);
+        context.clientEvents().denied(client, request.action(), request.topic(), reason);
         if (nodeAccess().mayLog(context.loop())) {
             String topic = request.topic().substring(0, Math.min(request.topic().length(), LOGGED_TOPIC_CHARS));
             LOG.atInfo()
@@ -439,7 +439,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         memory().add(Holder.WILLS, -willBytes);
         state = State.CLOSED;
         contexts.connections(context.loop()).remove(this);
-        context.news().disconnected(client, reason, detail);
+        context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("client {} at {} has left: {}", name(), remote(), detail);
     }
 

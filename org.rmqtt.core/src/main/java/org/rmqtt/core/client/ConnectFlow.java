@@ -23,14 +23,14 @@ import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionRegistry;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.InnerIds;
-import org.rmqtt.core.state.Reply;
-import org.rmqtt.core.state.Reply.Reason;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +57,7 @@ final class ConnectFlow {
     private Will will;
     private PropertySet accepted;
     private EnhancedAuthFlow enhanced;
-    private Reply.Claimed claim;
+    private CommandReply.Claimed claim;
     private Session claimed;
     private SubscriptionCheck inherited;
     private boolean arrivalAwaited;
@@ -105,7 +105,7 @@ final class ConnectFlow {
                 connection.info(),
                 Grant.NONE,
                 PasswordDigest.of(first.password()));
-        client.context().news().connectReceived(info, connect);
+        client.context().clientEvents().connectReceived(info, connect);
         Refusal refusal = check.refusal();
         if (contexts.limits().isShuttingDown()) {
             refusal = SHUTTING_DOWN;
@@ -204,7 +204,7 @@ final class ConnectFlow {
         } else if (fetcher == null || connection.info().isInner()) {
             checkSession();
         } else {
-            Later.on(
+            PluginAnswers.on(
                     connection.loop(),
                     fetcher.fetch(info.clientId(), connect.cleanStart()),
                     done -> {
@@ -250,7 +250,7 @@ final class ConnectFlow {
             refuse(SHUTTING_DOWN);
             return;
         }
-        Services services = client.context().services();
+        SessionServices services = client.context().services();
         if (!connect.cleanStart()
                 && services.cluster().isLeftBehind(info.clientId())
                 && services.registry().get(info.clientId()) == null) {
@@ -284,7 +284,7 @@ final class ConnectFlow {
     }
 
     private void claim() {
-        Services services = client.context().services();
+        SessionServices services = client.context().services();
         Command.Claim command = new Command.Claim(
                 services.node(),
                 info.clientId(),
@@ -300,8 +300,8 @@ final class ConnectFlow {
         services.log().submit(command, reply -> loop.execute(() -> onClaimReply(reply)));
     }
 
-    private void onClaimReply(Reply reply) {
-        if (reply instanceof Reply.Claimed granted) {
+    private void onClaimReply(CommandReply reply) {
+        if (reply instanceof CommandReply.Claimed granted) {
             claim = granted;
             // the will of the connection before is published before CONNACK leaves, MQTT 5.0 section 3.1.4
             services()
@@ -312,7 +312,9 @@ final class ConnectFlow {
                             connection.loop(),
                             services().cluster().handoverMillis(),
                             this::takePlace);
-        } else if (!claimedAgain && reply instanceof Reply.Refused refused && refused.reason() == Reason.NODE_NOT_UP) {
+        } else if (!claimedAgain
+                && reply instanceof CommandReply.Refused refused
+                && refused.reason() == Reason.NODE_NOT_UP) {
             // this node has lost its place in the cluster, and has closed the log until it has another one
             claimedAgain = true;
             claim();
@@ -427,7 +429,7 @@ final class ConnectFlow {
             client.authenticatedBy(enhanced);
         }
         settle(Counter.CONNACK);
-        client.context().news().connected(info, connect, claim.sessionPresent());
+        client.context().clientEvents().connected(info, connect, claim.sessionPresent());
         LOG.atDebug()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log("client {} at {} is connected, epoch {}", info.clientId(), client.remote(), claim.epoch());
@@ -477,7 +479,7 @@ final class ConnectFlow {
                         TimeUnit.MILLISECONDS);
     }
 
-    private Services services() {
+    private SessionServices services() {
         return client.context().services();
     }
 
@@ -486,7 +488,7 @@ final class ConnectFlow {
     }
 
     private void abandon(long expiry) {
-        Services services = client.context().services();
+        SessionServices services = client.context().services();
         if (claimed.epoch() == claim.epoch()) {
             claimed.setLeaving(new Session.Leaving(expiry, false));
         }
@@ -514,7 +516,7 @@ final class ConnectFlow {
                         refusal.detail(),
                         refusal.reason());
         settle(Counter.CONNACK);
-        client.context().news().refused(info, connect, refusal.reason(), refusal.detail());
+        client.context().clientEvents().refused(info, connect, refusal.reason(), refusal.detail());
         if (!closed) {
             int most = check.maximumPacketSize();
             connection.close(

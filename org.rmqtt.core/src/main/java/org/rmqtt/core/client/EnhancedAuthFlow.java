@@ -116,7 +116,7 @@ final class EnhancedAuthFlow {
     }
 
     private void ask(byte[] data) {
-        Later.on(connection.loop(), exchange.next(data), this::onStep, this::failed);
+        PluginAnswers.on(connection.loop(), exchange.next(data), this::onStep, this::failed);
     }
 
     private void onStep(EnhancedAuthenticator.Step step) {

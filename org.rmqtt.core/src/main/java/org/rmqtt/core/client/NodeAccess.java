@@ -27,9 +27,9 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
-import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.Hooks;
 
 /** Access control as far as it concerns all connections of the node. Any thread. */
 public final class NodeAccess implements AccessControl {

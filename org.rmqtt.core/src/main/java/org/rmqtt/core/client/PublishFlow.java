@@ -25,9 +25,9 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Keeping;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.hook.Hooks;
-import org.rmqtt.core.hook.Ranked;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 
@@ -300,10 +300,11 @@ final class PublishFlow {
     private void waitFor(
             Interception.Later later, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
         client.hold(Hold.ANSWER);
-        Later.on(context.loop(), later.stage(), answer -> settle(answer, incoming, interceptors, asked), failure -> {
-            context.services().hooks().failed(interceptors[asked].name(), failure);
-            settle(Interception.PROCEED, incoming, interceptors, asked);
-        });
+        PluginAnswers.on(
+                context.loop(), later.stage(), answer -> settle(answer, incoming, interceptors, asked), failure -> {
+                    context.services().hooks().failed(interceptors[asked].name(), failure);
+                    settle(Interception.PROCEED, incoming, interceptors, asked);
+                });
     }
 
     private void settle(
@@ -485,7 +486,7 @@ final class PublishFlow {
 
     private void refuse(Incoming incoming, Interception.Refuse refusal) {
         if (refusal.disconnect()) {
-            context.news().dropped(session, incoming.message(), DropReason.REFUSED);
+            context.clientEvents().dropped(session, incoming.message(), DropReason.REFUSED);
             client.disconnect(refusal.reason(), refusal.reasonString());
         } else {
             refuse(incoming, refusal.reason(), refusal.reasonString());
@@ -495,7 +496,7 @@ final class PublishFlow {
     /** MQTT 3 has no way to say no: the client gets its acknowledgement and the message goes nowhere [MQTT-3.3.5-2]. */
     private void refuse(Incoming incoming, ReasonCode reason, String detail) {
         context.counters().add(Counter.PUBLISH_ERROR);
-        context.news().dropped(session, incoming.message(), DropReason.REFUSED);
+        context.clientEvents().dropped(session, incoming.message(), DropReason.REFUSED);
         if (incoming.qos() == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(incoming.packetId());

@@ -21,15 +21,15 @@ import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.security.Authorizer;
-import org.rmqtt.core.hook.Hooks;
-import org.rmqtt.core.hook.Ranked;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -95,7 +95,7 @@ final class SubscribeFlow {
     }
 
     void onSubscribe(Subscribe packet) {
-        context.news().subscribeReceived(client.client(), packet);
+        context.clientEvents().subscribeReceived(client.client(), packet);
         for (Subscribe.Entry entry : packet.entries()) {
             if (entry.options().noLocal() && entry.filter().startsWith("$share/")) {
                 client.violation(ReasonCode.PROTOCOL_ERROR, "No Local on a shared subscription [MQTT5-3.8.3-4]");
@@ -258,7 +258,7 @@ final class SubscribeFlow {
                 onSubscribed(pending, reply);
                 end.run();
             };
-            if (command.report() && reply instanceof Reply.Subscribed subscribed) {
+            if (command.report() && reply instanceof CommandReply.Subscribed subscribed) {
                 context.services().cluster().everywhere().whenApplied(subscribed.index(), context.loop(), next);
             } else {
                 context.loop().execute(next);
@@ -266,11 +266,11 @@ final class SubscribeFlow {
         });
     }
 
-    private void onSubscribed(Pending pending, Reply reply) {
+    private void onSubscribed(Pending pending, CommandReply reply) {
         if (!client.isOpen()) {
             return;
         }
-        if (!(reply instanceof Reply.Subscribed subscribed)) {
+        if (!(reply instanceof CommandReply.Subscribed subscribed)) {
             context.counters().add(Counter.SUBSCRIBE_ERROR);
             for (int place : pending.places) {
                 pending.codes[place] = Subscribing.refusalCode(reply);
@@ -323,7 +323,7 @@ final class SubscribeFlow {
         if (packet.filters().stream().anyMatch(this::isMalformed)) {
             return;
         }
-        context.news().unsubscribeReceived(client.client(), packet.filters());
+        context.clientEvents().unsubscribeReceived(client.client(), packet.filters());
         List<String> filters =
                 packet.filters().stream().map(this::subscribedFor).toList();
         Command.Unsubscribe command = new Command.Unsubscribe(
@@ -337,11 +337,11 @@ final class SubscribeFlow {
         return known == null ? rewrite(asked) : known;
     }
 
-    private void onUnsubscribed(Unsubscribe packet, List<String> filters, Reply reply) {
+    private void onUnsubscribed(Unsubscribe packet, List<String> filters, CommandReply reply) {
         if (!client.isOpen()) {
             return;
         }
-        if (reply instanceof Reply.Unsubscribed done) {
+        if (reply instanceof CommandReply.Unsubscribed done) {
             session.setSubscriptions(done.total());
         }
         List<ReasonCode> codes = new ArrayList<>(filters.size());
@@ -351,8 +351,8 @@ final class SubscribeFlow {
         connection.send(new UnsubAck(packet.packetId(), codes, PropertySet.NONE));
     }
 
-    private ReasonCode unsubscribed(String filter, int place, Reply reply) {
-        if (!(reply instanceof Reply.Unsubscribed done)) {
+    private ReasonCode unsubscribed(String filter, int place, CommandReply reply) {
+        if (!(reply instanceof CommandReply.Unsubscribed done)) {
             return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
         }
         if (!done.existed().get(place)) {

@@ -11,10 +11,10 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.topic.DirectTopics;
 
 /** What subscribing does to a session, whoever asks for it: its client or an operator. On the session's loop but for the entries. */
@@ -25,7 +25,7 @@ public final class Subscribing {
     public static CompletionStage<ReasonCode> subscribe(Session session, TopicFilter filter, QoS qos) {
         CompletableFuture<ReasonCode> done = new CompletableFuture<>();
         session.loop().execute(() -> {
-            Services services = session.context().services();
+            SessionServices services = session.context().services();
             Command.Filter wanted = new Command.Filter(filter, SubscriptionOptions.of(qos));
             Command.Subscribe command = new Command.Subscribe(
                     services.node(),
@@ -36,8 +36,8 @@ public final class Subscribing {
                     false);
             Runnable end = EarlierMessages.await(session);
             services.log().submit(command, reply -> session.loop().execute(() -> {
-                if (reply instanceof Reply.Subscribed subscribed) {
-                    Reply.Grant grant = subscribed.grants().get(0);
+                if (reply instanceof CommandReply.Subscribed subscribed) {
+                    CommandReply.Grant grant = subscribed.grants().get(0);
                     session.setSubscriptions(subscribed.total());
                     done.complete(granted(session, wanted, grant));
                     replay(session, wanted, grant, subscribed.index());
@@ -54,14 +54,14 @@ public final class Subscribing {
     public static CompletionStage<Boolean> unsubscribe(Session session, String filter) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         session.loop().execute(() -> {
-            Services services = session.context().services();
+            SessionServices services = session.context().services();
             Command.Unsubscribe command = new Command.Unsubscribe(
                     services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), List.of(filter));
             services.log().submit(command, reply -> session.loop().execute(() -> {
-                boolean existed = reply instanceof Reply.Unsubscribed gone
+                boolean existed = reply instanceof CommandReply.Unsubscribed gone
                         && gone.existed().get(0);
                 if (existed) {
-                    session.setSubscriptions(((Reply.Unsubscribed) reply).total());
+                    session.setSubscriptions(((CommandReply.Unsubscribed) reply).total());
                     removed(session, filter);
                 }
                 done.complete(existed);
@@ -70,19 +70,21 @@ public final class Subscribing {
         return done;
     }
 
-    static ReasonCode refusalCode(Reply reply) {
-        return reply instanceof Reply.Refused refused && refused.reason() == Reply.Reason.BUSY
+    static ReasonCode refusalCode(CommandReply reply) {
+        return reply instanceof CommandReply.Refused refused && refused.reason() == CommandReply.Reason.BUSY
                 ? ReasonCode.QUOTA_EXCEEDED
                 : ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
     }
 
-    static ReasonCode granted(Session session, Command.Filter filter, Reply.Grant grant) {
-        if (grant == Reply.Grant.LIMIT_REACHED) {
+    static ReasonCode granted(Session session, Command.Filter filter, CommandReply.Grant grant) {
+        if (grant == CommandReply.Grant.LIMIT_REACHED) {
             session.context().counters().add(Counter.SUBSCRIBE_ERROR);
             return ReasonCode.QUOTA_EXCEEDED;
         }
         session.outbound().allow(filter.filter().filter());
-        session.context().news().subscribed(session.client(), filter.filter().text(), filter.options());
+        session.context()
+                .clientEvents()
+                .subscribed(session.client(), filter.filter().text(), filter.options());
         return ReasonCode.granted(filter.options().qos());
     }
 
@@ -92,7 +94,7 @@ public final class Subscribing {
             session.context().delivery().backlog().unsubscribed(session.clientId(), session, gone);
             session.outbound().unsubscribed(gone.filter());
         });
-        session.context().news().unsubscribed(session.client(), filter);
+        session.context().clientEvents().unsubscribed(session.client(), filter);
     }
 
     /**
@@ -100,16 +102,16 @@ public final class Subscribing {
      *
      * @param index the index of the command
      */
-    static void replay(Session session, Command.Filter filter, Reply.Grant grant, long index) {
-        if (grant == Reply.Grant.LIMIT_REACHED) {
+    static void replay(Session session, Command.Filter filter, CommandReply.Grant grant, long index) {
+        if (grant == CommandReply.Grant.LIMIT_REACHED) {
             return;
         }
         int handling = filter.options().retainHandling();
-        boolean getsRetained = (handling == 0 || handling == 1 && grant == Reply.Grant.NEW)
+        boolean getsRetained = (handling == 0 || handling == 1 && grant == CommandReply.Grant.NEW)
                 && !filter.filter().isShared();
         Runnable retained = getsRetained ? () -> replayRetained(session, filter) : null;
         if (session.context().delivery().backlog().isOn() && session.outbound().feed() == null) {
-            session.earlier().ask(filter.filter(), filter.options(), grant == Reply.Grant.NEW, index, retained);
+            session.earlier().ask(filter.filter(), filter.options(), grant == CommandReply.Grant.NEW, index, retained);
         } else if (getsRetained) {
             replayRetained(session, filter);
         }
@@ -117,7 +119,7 @@ public final class Subscribing {
 
     /** Retained messages for a new subscription, MQTT 5.0 section 3.3.1.3; none for a shared one [MQTT5-4.8.2]. */
     private static void replayRetained(Session session, Command.Filter filter) {
-        Services services = session.context().services();
+        SessionServices services = session.context().services();
         if (services.retained().count() == 0 || !services.retained().isAvailable()) {
             return;
         }

@@ -32,7 +32,7 @@ final class SubscriptionCheck {
     /** Begins; nothing follows if the connection ends meanwhile. */
     static void run(ClientConnection client, Consumer<SubscriptionCheck> then) {
         SubscriptionCheck check = new SubscriptionCheck(client, then);
-        Later.on(
+        PluginAnswers.on(
                 client.connection().loop(), client.nodeAccess().subscriptions(client.name()), check::begin, failure -> {
                     check.isCertain = false;
                     check.begin(List.of());

@@ -19,11 +19,16 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.cluster.handover.Handovers;
+import org.rmqtt.core.cluster.handover.InboxMover;
+import org.rmqtt.core.cluster.handover.MovesWhileJoining;
+import org.rmqtt.core.cluster.handover.SessionMover;
+import org.rmqtt.core.cluster.handover.StateInstaller;
 import org.rmqtt.core.copies.CopyJournal;
 import org.rmqtt.core.keep.KeptClients;
 import org.rmqtt.core.keep.LoneState;
-import org.rmqtt.core.log.Replica;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
@@ -35,8 +40,8 @@ import org.rmqtt.core.session.Shelves;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.Reply;
 import org.rmqtt.core.state.StateObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * MEMBER    the log is about to go              ALONE     connected sessions stay, others are handed over
  * </pre>
  */
-public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable {
+public final class Cluster implements StateReplica.Watcher, LoneState, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long RETRY_MILLIS = 1000;
     /** No log of a cluster comes to here, so that no index, epoch or incarnation of one means anything in the other. */
@@ -67,18 +72,18 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
     private static final long NO_MEMORY_MILLIS = 10_000;
 
     final ClusterParts parts;
-    final Replica replica;
+    final StateReplica replica;
     final PeerHub hub;
     final Handovers handovers;
     final Liveness liveness;
     final RetainedSync retainedSync;
-    private final Installer installer;
+    private final StateInstaller installer;
     private final SessionMover mover;
     final InboxMover inboxes;
     private final StateObserver reaper;
-    private final Beat beat;
-    private final Exchange exchange = new Exchange(this);
-    private final Completion completion = new Completion(this);
+    private final Heartbeat heartbeat;
+    private final LogExchange exchange = new LogExchange(this);
+    private final Readiness readiness = new Readiness(this);
     final ScheduledExecutorService thread;
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     private volatile CommandLog log;
@@ -109,8 +114,8 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
             made.setDaemon(true);
             return made;
         });
-        this.replica = new Replica();
-        this.hub = new PeerHub(parts.routing(), parts.deliveries(), parts.loops(), parts.counters());
+        this.replica = new StateReplica();
+        this.hub = new PeerHub(parts.routing(), parts.nodeDelivery(), parts.loops(), parts.counters());
         this.handovers = new Handovers(
                 parts.nodeId(), hub, parts.registry(), parts.routing().departures(), parts.counters(), replica::client);
         this.liveness = new Liveness(parts.nodeId(), hub);
@@ -122,7 +127,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 parts.loops(),
                 parts.registry(),
                 parts.shells(),
-                parts.deliveries(),
+                parts.nodeDelivery(),
                 hub,
                 parts.routing().departures(),
                 handovers,
@@ -134,11 +139,11 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 parts.shells(),
                 replica::client,
                 replica::clients,
-                parts.deliveries(),
+                parts.nodeDelivery(),
                 hub,
                 parts.log(),
                 thread);
-        this.installer = new Installer(
+        this.installer = new StateInstaller(
                 parts.nodeId(),
                 parts.loops(),
                 parts.registry(),
@@ -147,15 +152,15 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
                 parts.obligations(),
                 mover,
                 inboxes);
-        this.beat = new Beat(this, new Reconciler(parts.registry(), parts.log()));
+        this.heartbeat = new Heartbeat(this, new Reconciler(parts.registry(), parts.log()));
         RetainedCopies copies = new RetainedCopies(parts.retained(), parts.counters());
         hub.start(
-                new PeerNews(handovers, inboxes, retainedSync, copies, liveness, replica, parts.counters()),
+                new PeerDispatcher(handovers, inboxes, retainedSync, copies, liveness, replica, parts.counters()),
                 message -> copies.current(message.topic()));
     }
 
     /** The state machine for the log. */
-    public Replica stateMachine() {
+    public StateReplica stateMachine() {
         return replica;
     }
 
@@ -185,7 +190,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
     /** Begins a log of this node only. */
     NodeRef upAlone(BrokerState state) {
         // nobody hears of the store, whose number may still come with the journal
-        return ((Reply.Up) state.apply(FIRST_ALONE, nodeUp(System.nanoTime(), 0))).node();
+        return ((CommandReply.Up) state.apply(FIRST_ALONE, nodeUp(System.nanoTime(), 0))).node();
     }
 
     /** What tells the other nodes that this one is up, and what it keeps copies of inboxes in. */
@@ -217,9 +222,10 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         }
     }
 
-    /** Inside {@link Replica#with}. */
-    void installReplica(BrokerState state, NodeRef ref, List<Obligation> leftBehind, Meanwhile meanwhile) {
-        meanwhile.tellAdoptions(state, mover);
+    /** Inside {@link StateReplica#with}. */
+    void installReplica(
+            BrokerState state, NodeRef ref, List<Obligation> leftBehind, MovesWhileJoining movesWhileJoining) {
+        movesWhileJoining.tellAdoptions(state, mover);
         List<MovedClient> moved = former == null ? null : former.movedBy(state);
         former = null;
         // before sessions leave: what this node has not passed on goes to where they are now
@@ -227,7 +233,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         followers = installer.install(
                 state,
                 List.of(hub.early(), inboxes, mover),
-                List.of(inboxes.late(), reaper, new OwnFate(), beat, liveness, hub),
+                List.of(inboxes.late(), reaper, new OwnFate(), heartbeat, liveness, hub),
                 tellMoves);
         replica.observe(followers, this);
 
@@ -235,7 +241,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         hub.join(ref, state.nodes());
         inboxes.joined();
         handovers.sendBarriers(state.appliedIndex());
-        meanwhile.tellDepartures(ref, mover, hub);
+        movesWhileJoining.tellDepartures(ref, mover, hub);
         liveness.restart();
         // wills go to all nodes, so not before the loops know the way there
         parts.obligations().reset(state.obligations(), leftBehind);
@@ -296,7 +302,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         takeLeave(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
         log = null;
         replica.use(null);
-        parts.deliveries().journal().stayInMemory(false);
+        parts.nodeDelivery().journal().stayInMemory(false);
     }
 
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
@@ -320,9 +326,9 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         if (log != newLog || member != null) {
             return;
         }
-        parts.deliveries().journal().stayInMemory(true);
+        parts.nodeDelivery().journal().stayInMemory(true);
         if (!Shelves.bringBack(parts.registry().all())) {
-            parts.deliveries().journal().stayInMemory(false);
+            parts.nodeDelivery().journal().stayInMemory(false);
             LOG.warn(
                     "this node does not come into the cluster yet: it has no memory for messages that are only in its storage");
             thread.schedule(() -> join(newLog, returning), NO_MEMORY_MILLIS, TimeUnit.MILLISECONDS);
@@ -346,8 +352,8 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         retainedSync.joined();
         parts.side().setEverywhere(this::whenAppliedEverywhere);
         parts.side().setInboxes(inboxes);
-        beat.start(ref);
-        thread.execute(() -> completion.await(newLog, ref));
+        heartbeat.start(ref);
+        thread.execute(() -> readiness.await(newLog, ref));
     }
 
     // ---- what this node keeps while it is alone
@@ -400,7 +406,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
     /** Without a place in the cluster that it had, or that it is to have from its start, this node takes no new clients. */
     private void refuseMeanwhile() {
         if (lost != null || waitsForCluster) {
-            parts.log().open(Refusal.INSTANCE, parts.log().node());
+            parts.log().open(RefusingLog.INSTANCE, parts.log().node());
         } else if (exchange.isSealed()) {
             exchange.reopenAlone();
         }
@@ -490,14 +496,14 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         NodeRef ref = member;
         if (ref != null && now.isUp(ref)) {
             former = new FormerPlaces(before);
-            installReplica(now, ref, List.of(), new Meanwhile(parts.nodeId()));
+            installReplica(now, ref, List.of(), new MovesWhileJoining(parts.nodeId()));
         } else if (ref != null) {
             declaredDown(before, ref);
         }
     }
 
     @Override
-    public void orphaned(Command.Claim claim, Reply.Claimed granted) {
+    public void orphaned(Command.Claim claim, CommandReply.Claimed granted) {
         parts.log()
                 .submit(
                         new Command.Disconnected(
@@ -523,13 +529,13 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
 
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
-        return read(state ->
-                Views.cluster(state, parts.nodeId(), member != null, log, completion.trouble(), beat.oneCopySeconds()));
+        return read(state -> Views.cluster(
+                state, parts.nodeId(), member != null, log, readiness.trouble(), heartbeat.oneCopySeconds()));
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
     public void explainMissingLog(Supplier<String> text) {
-        completion.explainedBy(text);
+        readiness.explainedBy(text);
     }
 
     /** Whether this node has a place in a cluster; any thread. */
@@ -567,7 +573,7 @@ public final class Cluster implements Replica.Watcher, LoneState, AutoCloseable 
         all.put("cluster.sessions.arriving", (long) handovers.arriving());
         CopyFigures copies = copyFigures();
         all.put("cluster.copies.one", copies.one());
-        all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : beat.oneCopySeconds());
+        all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : heartbeat.oneCopySeconds());
         all.put("cluster.copies.none", copies.none());
         all.put("cluster.commands.waiting", (long) replica.waiting());
         all.put("cluster.commands.refused.clock", replica.ahead());

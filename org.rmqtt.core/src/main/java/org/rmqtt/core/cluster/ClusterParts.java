@@ -5,10 +5,10 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.delivery.Deliveries;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.obligation.ObligationRunner;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.session.ClusterSide;
@@ -28,7 +28,7 @@ public record ClusterParts(
         List<SessionLoop> loops,
         LogSwitch log,
         Routing routing,
-        Deliveries deliveries,
+        NodeDelivery nodeDelivery,
         SessionRegistry registry,
         Function<String, Session> shells,
         ObligationRunner obligations,

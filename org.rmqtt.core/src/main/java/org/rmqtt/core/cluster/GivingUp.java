@@ -5,24 +5,24 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.rmqtt.core.log.CommandLog;
+import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /** Ends the sessions that wait for nodes which never come back, because an operator says so. Any thread. */
 public final class GivingUp {
     private final Function<Function<BrokerState, String>, CompletionStage<String>> reader;
-    private final CommandLog log;
+    private final StateLog log;
 
     /** Gives up what is lost in this cluster. */
     public GivingUp(Cluster cluster) {
         this(cluster::read, cluster.replica);
     }
 
-    GivingUp(Function<Function<BrokerState, String>, CompletionStage<String>> reader, CommandLog log) {
+    GivingUp(Function<Function<BrokerState, String>, CompletionStage<String>> reader, StateLog log) {
         this.reader = reader;
         this.log = log;
     }
@@ -55,10 +55,10 @@ public final class GivingUp {
         return up.isEmpty() ? "" : "these nodes are up: " + up;
     }
 
-    private static void complete(CompletableFuture<Integer> ended, Reply reply) {
-        if (reply instanceof Reply.Changed changed) {
+    private static void complete(CompletableFuture<Integer> ended, CommandReply reply) {
+        if (reply instanceof CommandReply.Changed changed) {
             ended.complete(changed.inboxes());
-        } else if (reply instanceof Reply.Refused refused && refused.reason() == Reason.NOT_APPLICABLE) {
+        } else if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.NOT_APPLICABLE) {
             ended.completeExceptionally(new IllegalArgumentException("one of the nodes has just come up"));
         } else {
             ended.completeExceptionally(new IllegalStateException("the log of commands does not take it now"));

@@ -2,6 +2,7 @@ package org.rmqtt.core.cluster;
 
 import java.util.List;
 import java.util.function.Supplier;
+import org.rmqtt.core.cluster.handover.LeaveBarrier;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.Obligation;
@@ -18,7 +19,7 @@ final class LeaveWatch implements StateObserver {
     private final NodeRef own;
     private final StateObserver followers;
     private final Supplier<List<Imports.Session>> connected;
-    private final Farewell farewell;
+    private final LeaveBarrier leaveBarrier;
     private volatile List<Imports.Session> staying;
     private long index;
     private boolean leaves;
@@ -28,11 +29,15 @@ final class LeaveWatch implements StateObserver {
      *
      * @param connected the sessions of its connected clients; asked when it goes
      */
-    LeaveWatch(NodeRef own, StateObserver followers, Supplier<List<Imports.Session>> connected, Farewell farewell) {
+    LeaveWatch(
+            NodeRef own,
+            StateObserver followers,
+            Supplier<List<Imports.Session>> connected,
+            LeaveBarrier leaveBarrier) {
         this.own = own;
         this.followers = followers;
         this.connected = connected;
-        this.farewell = farewell;
+        this.leaveBarrier = leaveBarrier;
     }
 
     /** The sessions of the clients that were connected when the node left; null if it has not; any thread. */
@@ -65,10 +70,10 @@ final class LeaveWatch implements StateObserver {
     public void nodeGone(NodeRef node, Gone how) {
         if (node.equals(own)) {
             leaves = true;
-            farewell.left(index);
+            leaveBarrier.left(index);
             staying = connected.get();
         } else {
-            farewell.gone(node.id());
+            leaveBarrier.gone(node.id());
         }
         followers.nodeGone(node, how);
     }

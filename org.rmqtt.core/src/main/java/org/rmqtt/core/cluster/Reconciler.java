@@ -5,8 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.core.log.LogSwitch;
-import org.rmqtt.core.log.Replica;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.state.ClientRecord;
@@ -31,7 +31,7 @@ final class Reconciler {
         this.log = log;
     }
 
-    void reconcile(Replica replica, NodeRef own) {
+    void reconcile(StateReplica replica, NodeRef own) {
         long lost = replica.lost();
         if (lost == seenLost && looks == 0) {
             return;

@@ -40,7 +40,7 @@ final class RetainedSync {
     private final SessionLoop loop;
 
     private final LongSupplier nanos;
-    private final Absence absence = new Absence(RetainedMessages.REMEMBERED_MILLIS);
+    private final OutageClock outage = new OutageClock(RetainedMessages.REMEMBERED_MILLIS);
     private final Map<Long, Comparison> comparisons = new HashMap<>();
     private boolean settled;
     private long joinedNanos;
@@ -72,7 +72,7 @@ final class RetainedSync {
 
     /** This node has a place in the cluster. What others may have removed so long ago that nobody knows is discarded. */
     void joined() {
-        long since = absence.ended(System.currentTimeMillis());
+        long since = outage.ended(System.currentTimeMillis());
         if (since != 0 && !hub.peers().isEmpty()) {
             LOG.warn(
                     "this node was away for longer than removals are remembered: {} retained messages from before are"
@@ -120,7 +120,7 @@ final class RetainedSync {
      * @param isSettled what it says of {@link #settle}
      */
     synchronized void compare(long node, long digest, boolean isSettled) {
-        absence.heard(System.currentTimeMillis());
+        outage.heard(System.currentTimeMillis());
         Comparison comparison = comparisons.computeIfAbsent(node, id -> new Comparison(isSettled));
         comparison.isSettled = isSettled;
         comparison.equal = digest == retained.digest();

@@ -7,8 +7,8 @@ import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /** Ends the session of a client because an operator says so, on whatever node it is. Any thread. */
 public final class Termination {
@@ -54,14 +54,14 @@ public final class Termination {
 
     private void submit(String clientId, long epoch, int tries, CompletableFuture<Boolean> ended) {
         log.submit(new Command.Terminated(log.node(), clientId, epoch, System.currentTimeMillis()), reply -> {
-            Reason refusal = reply instanceof Reply.Refused refused ? refused.reason() : null;
+            Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
             if (refusal == Reason.STALE_EPOCH) {
                 find(clientId, tries - 1, ended);
             } else if (refusal == Reason.BUSY || refusal == Reason.UNAVAILABLE) {
                 ended.completeExceptionally(new IllegalStateException(
                         refusal == Reason.BUSY ? "too many commands wait" : "the log of commands has no leader"));
             } else {
-                ended.complete(reply instanceof Reply.Accepted);
+                ended.complete(reply instanceof CommandReply.Accepted);
             }
         });
     }

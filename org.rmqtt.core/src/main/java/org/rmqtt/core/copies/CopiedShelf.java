@@ -13,14 +13,14 @@ import java.util.function.LongConsumer;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.LoopJournal;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The shelf of a session whose inbox has copies: all of them have the messages, and the journal of this node is where they are read. */
-public final class CopiedShelf implements Shelf {
+public final class CopiedShelf implements SessionShelf {
     private static final Logger LOG = LoggerFactory.getLogger(CopiedShelf.class);
 
     /** What a record takes, and its place here. */

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
-import org.rmqtt.core.log.CommandLog;
+import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /**
  * Other copies for inboxes: the nodes are filled, then a command names them for many inboxes at once. Confined like its
@@ -25,7 +25,7 @@ final class CopyChanges {
     static final int AT_ONCE = 4000;
 
     private final LedInboxes led;
-    private final CommandLog log;
+    private final StateLog log;
     private final Consumer<Runnable> later;
     private final Consumer<String> now;
     private final Consumer<String> again;
@@ -63,8 +63,7 @@ final class CopyChanges {
      * @param now is told of clients whose inboxes have other copies, and may lack more
      * @param again is told of those that have to be looked at once more, but not at once, since something has failed
      */
-    CopyChanges(
-            LedInboxes led, CommandLog log, Consumer<Runnable> later, Consumer<String> now, Consumer<String> again) {
+    CopyChanges(LedInboxes led, StateLog log, Consumer<Runnable> later, Consumer<String> now, Consumer<String> again) {
         this.led = led;
         this.log = log;
         this.later = later;
@@ -189,7 +188,7 @@ final class CopyChanges {
                 .toList();
         log.submit(
                 new Command.Keep(own, copies, inboxes),
-                reply -> later.accept(() -> isOver(some, reply instanceof Reply.Changed ? now : again)));
+                reply -> later.accept(() -> isOver(some, reply instanceof CommandReply.Changed ? now : again)));
     }
 
     /** Whatever the reply was, the state says what has become of each. */

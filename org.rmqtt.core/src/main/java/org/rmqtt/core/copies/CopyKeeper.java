@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import org.rmqtt.core.log.CommandLog;
+import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
@@ -58,7 +58,7 @@ public final class CopyKeeper implements StateObserver {
             Function<String, ClientRecord> client,
             Supplier<Collection<ClientRecord>> clients,
             LedInboxes led,
-            CommandLog log,
+            StateLog log,
             Runnable wake) {
         this.client = client;
         this.clients = clients;

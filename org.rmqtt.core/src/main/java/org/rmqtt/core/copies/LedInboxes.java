@@ -7,7 +7,7 @@ import java.util.function.Consumer;
 @FunctionalInterface
 public interface LedInboxes {
     /**
-     * Lets an inbox have other copies: {@link org.rmqtt.core.session.inbox.PrimaryInbox#fill} on the loop of its session. A later
+     * Lets an inbox have other copies: {@link LedInbox#fill} on the loop of its session. A later
      * call for the same client takes the place of an earlier one.
      *
      * @param configuration the one that the nodes are to follow

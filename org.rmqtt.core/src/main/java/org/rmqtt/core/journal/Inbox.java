@@ -136,7 +136,7 @@ public final class Inbox {
     }
 
     /** The messages that follow these, and stay in the journal for now; null if there are none. */
-    public Shelf shelf(LoopMemory memory) {
+    public SessionShelf shelf(LoopMemory memory) {
         return unread == null ? null : unread.shelf(memory);
     }
 

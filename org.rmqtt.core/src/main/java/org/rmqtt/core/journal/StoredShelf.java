@@ -8,7 +8,7 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.memory.LoopMemory;
 
 /** The shelf of a session that only this node has: 8 bytes for each message, and a little more for one that other sessions hold, too. */
-public final class StoredShelf implements Shelf {
+public final class StoredShelf implements SessionShelf {
     /** What a message takes here, with room for more. */
     private static final int PLACE = 12;
 

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
-import org.rmqtt.core.delivery.Deliveries;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.journal.Inbox;
 import org.rmqtt.core.journal.InboxReader;
 import org.rmqtt.core.journal.LoopJournal;
@@ -28,7 +28,7 @@ public final class KeptInboxes implements KeptPart {
     private static final Logger LOG = LoggerFactory.getLogger(KeptInboxes.class);
     private static final long LOOPS_SECONDS = 60;
 
-    private final Deliveries deliveries;
+    private final NodeDelivery nodeDelivery;
     private final List<SessionLoop> loops;
     private final SessionRegistry registry;
     private final SessionNumbers numbers;
@@ -36,8 +36,8 @@ public final class KeptInboxes implements KeptPart {
 
     /** Keeps what the sessions of a registry hold; {@code numbers} knows which of them outlive their connections. */
     public KeptInboxes(
-            Deliveries deliveries, List<SessionLoop> loops, SessionRegistry registry, SessionNumbers numbers) {
-        this.deliveries = deliveries;
+            NodeDelivery nodeDelivery, List<SessionLoop> loops, SessionRegistry registry, SessionNumbers numbers) {
+        this.nodeDelivery = nodeDelivery;
         this.loops = loops;
         this.registry = registry;
         this.numbers = numbers;
@@ -46,7 +46,7 @@ public final class KeptInboxes implements KeptPart {
 
     /** Half of what messages may take is for those that come. */
     private InboxReader reader() {
-        MemoryBudget budget = deliveries.on(loops.get(0)).memory().budget();
+        MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
         return new InboxReader(() -> budget.limit() / 2);
     }
 
@@ -57,8 +57,8 @@ public final class KeptInboxes implements KeptPart {
 
     @Override
     public void restore(Journal journal) {
-        deliveries.journal().use(journal, numbers);
-        LoopJournal any = deliveries.on(loops.get(0)).keeping().journal();
+        nodeDelivery.journal().use(journal, numbers);
+        LoopJournal any = nodeDelivery.on(loops.get(0)).keeping().journal();
         Map<Long, Inbox> inboxes = reader.finish(journal, any);
         reader = reader();
         Map<Long, Inbox> left = new HashMap<>(inboxes);
@@ -83,14 +83,14 @@ public final class KeptInboxes implements KeptPart {
 
     @Override
     public void stay(Journal journal, LongConsumer records) {
-        deliveries.journal().comesBack(journal);
+        nodeDelivery.journal().comesBack(journal);
         Shelves.stay(registry.all(), journal, records);
     }
 
     @Override
     public void begin(Journal journal) {
         reader = reader();
-        deliveries.journal().use(journal, numbers);
+        nodeDelivery.journal().use(journal, numbers);
         onLoops(List.copyOf(registry.all()), Session::keepAll);
     }
 
@@ -99,7 +99,7 @@ public final class KeptInboxes implements KeptPart {
      * call it.
      */
     public void moved() {
-        if (deliveries.journal().isOn()) {
+        if (nodeDelivery.journal().isOn()) {
             registry.all().forEach(session -> session.loop().execute(session::keepAll));
         }
     }
@@ -109,7 +109,7 @@ public final class KeptInboxes implements KeptPart {
         CountDownLatch done = new CountDownLatch(loops.size());
         loops.forEach(loop -> loop.execute(() -> {
             // a crash from now on finds all of it
-            deliveries.on(loop).keeping().journal().appendAll();
+            nodeDelivery.on(loop).keeping().journal().appendAll();
             done.countDown();
         }));
         await(done);
@@ -125,9 +125,9 @@ public final class KeptInboxes implements KeptPart {
         }
         CountDownLatch written = new CountDownLatch(loops.size());
         loops.forEach(loop ->
-                loop.execute(() -> deliveries.on(loop).keeping().journal().whenAllKept(written::countDown)));
+                loop.execute(() -> nodeDelivery.on(loop).keeping().journal().whenAllKept(written::countDown)));
         await(written);
-        deliveries.journal().stop();
+        nodeDelivery.journal().stop();
         Shelves.awaitReaders(registry.all());
     }
 

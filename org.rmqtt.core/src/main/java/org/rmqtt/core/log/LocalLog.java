@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * A log of one node: a command is committed when it is submitted. Whoever submits while nobody applies becomes the
  * applier and applies what others submit meanwhile, so there is one applier at a time and nobody waits.
  */
-public final class LocalLog implements CommandLog {
+public final class LocalLog implements StateLog {
     /** The most commands that wait; further ones are refused as busy. */
     public static final int MAX_WAITING = 100_000;
 
@@ -50,7 +50,7 @@ public final class LocalLog implements CommandLog {
     public void submit(Command command, ReplyHandler reply) {
         if (count.get() >= MAX_WAITING && mayBeRefused(command)) {
             onBusy.run();
-            reply.onReply(new Reply.Refused(Reply.Reason.BUSY));
+            reply.onReply(new CommandReply.Refused(CommandReply.Reason.BUSY));
             return;
         }
         waiting.add(new Entry(command, reply));
@@ -97,31 +97,31 @@ public final class LocalLog implements CommandLog {
     /** Whatever goes wrong with one command, its submitter gets an answer and the next command is applied. */
     private void apply(Entry entry) {
         if (entry.command() == null) {
-            entry.reply().onReply(Reply.Accepted.INSTANCE);
+            entry.reply().onReply(CommandReply.Accepted.INSTANCE);
             return;
         }
         if (successor != null) {
             successor.accept(entry.command(), entry.reply());
             return;
         }
-        Reply reply;
+        CommandReply reply;
         try {
             reply = state.apply(++index, entry.command());
         } catch (RuntimeException | Error e) {
             LOG.error(
                     "command {} at index {} failed", entry.command().getClass().getSimpleName(), index, e);
-            reply = new Reply.Refused(Reply.Reason.FAILED);
+            reply = new CommandReply.Refused(CommandReply.Reason.FAILED);
         }
         Journal journal = keptIn.get();
         if (journal == null) {
             answer(entry, reply);
         } else {
-            Reply later = reply;
+            CommandReply later = reply;
             journal.whenKept(() -> answer(entry, later));
         }
     }
 
-    private static void answer(Entry entry, Reply reply) {
+    private static void answer(Entry entry, CommandReply reply) {
         try {
             entry.reply().onReply(reply);
         } catch (RuntimeException | Error e) {

@@ -5,8 +5,8 @@ import java.util.Queue;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /**
  * The log that everybody uses: it stays while the log behind it is exchanged. In between it is closed: what is submitted
@@ -14,7 +14,7 @@ import org.rmqtt.core.state.Reply.Reason;
  * incarnation and the client's epoch there. Incarnations of two logs may be equal by chance, so a command belongs to the
  * present log if it has the very object that {@link #node} gives. Any thread.
  */
-public final class LogSwitch implements CommandLog {
+public final class LogSwitch implements StateLog {
     /** The epoch of a client that has no session here. */
     public static final long NO_EPOCH = -1;
 
@@ -27,7 +27,7 @@ public final class LogSwitch implements CommandLog {
     private final Object lock = new Object();
     private final Queue<Held> held = new ArrayDeque<>();
     private volatile NodeRef node;
-    private volatile CommandLog target;
+    private volatile StateLog target;
     private volatile int generation;
     /** Threads may miss each other's steps; it chooses samples only. */
     private int submitted;
@@ -65,7 +65,7 @@ public final class LogSwitch implements CommandLog {
 
     @Override
     public void submit(Command command, ReplyHandler reply) {
-        CommandLog current = target;
+        StateLog current = target;
         if (current == null) {
             synchronized (lock) {
                 current = target;
@@ -89,17 +89,17 @@ public final class LogSwitch implements CommandLog {
     private void hold(Command command, ReplyHandler reply) {
         if (held.size() >= LocalLog.MAX_WAITING && LocalLog.mayBeRefused(command)) {
             onBusy.run();
-            reply.onReply(new Reply.Refused(Reason.BUSY));
+            reply.onReply(new CommandReply.Refused(Reason.BUSY));
         } else {
             held.add(new Held(command, reply));
         }
     }
 
-    private void submitTo(CommandLog current, Command command, ReplyHandler reply) {
+    private void submitTo(StateLog current, Command command, ReplyHandler reply) {
         NodeRef now = node;
         if (!(command instanceof Command.FromNode fromNode)) {
             // what is said of nodes was said to another log: this one has a node of the same name, and maybe number
-            reply.onReply(new Reply.Refused(Reason.NOT_APPLICABLE));
+            reply.onReply(new CommandReply.Refused(Reason.NOT_APPLICABLE));
             return;
         }
         if (fromNode.origin() == now) {
@@ -110,13 +110,13 @@ public final class LogSwitch implements CommandLog {
         if (command instanceof Command.ForClient forClient) {
             epoch = epochs.now(forClient.clientId(), forClient.epoch());
             if (epoch == NO_EPOCH) {
-                reply.onReply(new Reply.Refused(Reason.STALE_EPOCH));
+                reply.onReply(new CommandReply.Refused(Reason.STALE_EPOCH));
                 return;
             }
         }
         Command rebased = Rebase.of(command, now, epoch);
         if (rebased == null) {
-            reply.onReply(new Reply.Refused(Reason.NOT_APPLICABLE));
+            reply.onReply(new CommandReply.Refused(Reason.NOT_APPLICABLE));
         } else {
             current.submit(rebased, reply);
         }
@@ -130,7 +130,7 @@ public final class LogSwitch implements CommandLog {
     }
 
     /** Lets everything through to a log, what has waited first. */
-    public void open(CommandLog log, NodeRef newNode) {
+    public void open(StateLog log, NodeRef newNode) {
         synchronized (lock) {
             node = newNode;
             generation = generation + 1;

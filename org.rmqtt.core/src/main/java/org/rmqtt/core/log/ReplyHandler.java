@@ -1,6 +1,6 @@
 package org.rmqtt.core.log;
 
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /** Gets the reply to one command. It must be quick: it is called by the thread that applies. */
 @FunctionalInterface
@@ -9,5 +9,5 @@ public interface ReplyHandler {
     ReplyHandler NONE = reply -> {};
 
     /** The reply. */
-    void onReply(Reply reply);
+    void onReply(CommandReply reply);
 }

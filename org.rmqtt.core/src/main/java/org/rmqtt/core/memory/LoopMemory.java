@@ -15,9 +15,9 @@ public final class LoopMemory {
     private static final int LARGE_PAYLOAD = 8192;
 
     private final MemoryBudget budget;
-    private final Tally sessions;
-    private final Tally handover;
-    private final Tally lanes;
+    private final LoopTally sessions;
+    private final LoopTally handover;
+    private final LoopTally lanes;
     private Holding last;
 
     /** A message with the number of sessions that hold it. */
@@ -33,9 +33,9 @@ public final class LoopMemory {
     /** The memory of one loop. */
     public LoopMemory(MemoryBudget budget) {
         this.budget = budget;
-        this.sessions = new Tally(budget, Holder.SESSIONS);
-        this.handover = new Tally(budget, Holder.HANDOVER);
-        this.lanes = new Tally(budget, Holder.LANES);
+        this.sessions = new LoopTally(budget, Holder.SESSIONS);
+        this.handover = new LoopTally(budget, Holder.HANDOVER);
+        this.lanes = new LoopTally(budget, Holder.LANES);
     }
 
     /** The budget of the node. */
@@ -44,12 +44,12 @@ public final class LoopMemory {
     }
 
     /** What is on its way to other loops; who takes it in counts it back. */
-    public Tally handover() {
+    public LoopTally handover() {
         return handover;
     }
 
     /** What other nodes have not acknowledged. */
-    public Tally lanes() {
+    public LoopTally lanes() {
         return lanes;
     }
 

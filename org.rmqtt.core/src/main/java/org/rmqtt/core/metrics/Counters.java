@@ -105,7 +105,7 @@ public final class Counters {
         private final Histogram deliveryLatency;
         private final Histogram queueLength = Histogram.ofLengths();
         private final Histogram absences = Histogram.ofAbsences();
-        private int deliveries;
+        private int nodeDelivery;
 
         private Page(Histogram deliveryLatency) {
             this.deliveryLatency = deliveryLatency;
@@ -113,7 +113,7 @@ public final class Counters {
 
         /** A message that was taken in at a time goes to a client. */
         public void delivered(long createdMillis) {
-            if ((deliveries++ & SAMPLED) == 0) {
+            if ((nodeDelivery++ & SAMPLED) == 0) {
                 deliveryLatency.record(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - createdMillis));
             }
         }

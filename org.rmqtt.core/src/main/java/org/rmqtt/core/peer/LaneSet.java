@@ -74,10 +74,10 @@ public final class LaneSet implements Forwarder {
     private final Rerouting rerouting;
     private final KeptPicks kept;
     private final PickReports reports = new PickReports(this);
-    private final Intake intake;
+    private final ItemIntake intake;
 
     /** What commands have changed, in their order; the rest of the one that the loop has come to is in the next three. */
-    private final Queue<News> news = new ConcurrentLinkedQueue<>();
+    private final Queue<Moves> untold = new ConcurrentLinkedQueue<>();
 
     private final Queue<MovedClient> moved = new ArrayDeque<>();
     private final Queue<GoneNode> gone = new ArrayDeque<>();
@@ -89,7 +89,7 @@ public final class LaneSet implements Forwarder {
     private boolean flushScheduled;
 
     /** What one command has changed: a life of a node ends behind its clients. */
-    private record News(List<MovedClient> moved, List<GoneNode> gone) {}
+    private record Moves(List<MovedClient> moved, List<GoneNode> gone) {}
 
     /**
      * A life of a node that is over.
@@ -104,7 +104,7 @@ public final class LaneSet implements Forwarder {
         this.counters = counters;
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(counters);
-        this.intake = new Intake(this, rerouting, hub, counters);
+        this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
     SessionLoop loop() {
@@ -116,7 +116,7 @@ public final class LaneSet implements Forwarder {
         return delivery;
     }
 
-    Intake intake() {
+    ItemIntake intake() {
         return intake;
     }
 
@@ -284,7 +284,7 @@ public final class LaneSet implements Forwarder {
     /** The life of another node that this loop sends to, by the last one that is known; null for null. */
     private NodeRef lifeOf(NodeRef peer) {
         // a life that is over: onGone comes to this loop after what was routed by the old table
-        for (News each : news) {
+        for (Moves each : untold) {
             for (GoneNode next : each.gone()) {
                 if (peer != null && next.node().id() == peer.id()) {
                     return next.node();
@@ -505,7 +505,7 @@ public final class LaneSet implements Forwarder {
      * anything is routed by the new table.
      */
     void changed(List<MovedClient> clients, List<GoneNode> nodes) {
-        news.add(new News(clients, nodes));
+        untold.add(new Moves(clients, nodes));
         loop().execute(this::catchUp);
     }
 
@@ -521,8 +521,8 @@ public final class LaneSet implements Forwarder {
             } else if (!gone.isEmpty()) {
                 GoneNode next = gone.poll();
                 onGone(next.node(), next.how(), next.index(), next.up());
-            } else if (!news.isEmpty()) {
-                begin(news.poll());
+            } else if (!untold.isEmpty()) {
+                begin(untold.poll());
             } else if (!replaced.isEmpty()) {
                 routeAgain(replaced.remove(replaced.keySet().iterator().next()));
             } else {
@@ -532,7 +532,7 @@ public final class LaneSet implements Forwarder {
         }
     }
 
-    private void begin(News next) {
+    private void begin(Moves next) {
         for (GoneNode each : next.gone()) {
             OutLane lane = out.get(each.node().id());
             if (each.how() != Gone.LEFT && lane != null && lane.peer().equals(each.node())) {

@@ -17,8 +17,8 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.delivery.Deliveries;
 import org.rmqtt.core.delivery.Forwarder;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
@@ -86,12 +86,12 @@ public final class PeerHub implements PeerListener, StateObserver {
     private volatile boolean closed;
 
     /** A hub without a network; nothing is sent before {@link #join}. */
-    public PeerHub(Routing routing, Deliveries deliveries, List<SessionLoop> loops, Counters counters) {
+    public PeerHub(Routing routing, NodeDelivery nodeDelivery, List<SessionLoop> loops, Counters counters) {
         this.routing = routing;
         this.counters = counters;
         this.lanes = new LaneSet[loops.size()];
         for (SessionLoop loop : loops) {
-            lanes[loop.index()] = new LaneSet(deliveries.on(loop), this, counters.page(loop.index()));
+            lanes[loop.index()] = new LaneSet(nodeDelivery.on(loop), this, counters.page(loop.index()));
         }
         this.inbox = new FrameInbox(this, lanes, counters);
     }

@@ -13,7 +13,7 @@ import org.rmqtt.core.copies.CopiedShelf;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.memory.LoopMemory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,7 +39,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** What comes behind the first messages. */
     private static final class Far {
-        Shelf shelf;
+        SessionShelf shelf;
         WaitingLine late;
         Reading reading;
         final Portion portion = new Portion();
@@ -49,7 +49,7 @@ final class ClientQueue implements Iterable<Queued> {
         /** What comes next when something has been read. */
         Runnable whenRead;
 
-        Far(Shelf shelf, WaitingLine late) {
+        Far(SessionShelf shelf, WaitingLine late) {
             this.shelf = shelf;
             this.late = late;
         }
@@ -166,7 +166,7 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
-    void put(Shelf shelf) {
+    void put(SessionShelf shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
     }
 
@@ -393,7 +393,7 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
-    /** The journal is back after it had gone, as {@link Shelf#stay}. */
+    /** The journal is back after it had gone, as {@link SessionShelf#stay}. */
     void stay(Journal journal, LongConsumer records) {
         if (far != null) {
             far.shelf.stay(journal, records);
@@ -468,7 +468,7 @@ final class ClientQueue implements Iterable<Queued> {
             left.reading.heir = entries -> entries.forEach(Kept::settle);
         }
         left.shelf.drop(left.shelf.size(), journal());
-        outbound.session().context().news().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
+        outbound.session().context().clientEvents().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
         done.run();
     }
 

@@ -22,7 +22,7 @@ import org.rmqtt.core.delivery.Keeping;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.KeptMessage;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.journal.StoredContent;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.wire.WireMessages;
@@ -92,8 +92,8 @@ final class CopiedRecords implements SessionRecords {
     }
 
     /** Takes out the messages that follow those that were {@linkplain #restore restored}; null if there are none. */
-    Shelf takeShelf() {
-        Shelf taken = shelf;
+    SessionShelf takeShelf() {
+        SessionShelf taken = shelf;
         shelf = null;
         return taken;
     }

@@ -12,24 +12,24 @@ import org.rmqtt.core.retain.RetainedMessages;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {
-    private final Services services;
+    private final SessionServices services;
     private final SessionLoop loop;
     private final LoopDelivery delivery;
     private final Counters.Page counters;
-    private final News news;
+    private final ClientEvents clientEvents;
     private final Turns turns = new Turns();
 
     /** The context of one loop. */
-    public LoopContext(Services services, SessionLoop loop, LoopDelivery delivery, Counters.Page counters) {
+    public LoopContext(SessionServices services, SessionLoop loop, LoopDelivery delivery, Counters.Page counters) {
         this.services = services;
         this.loop = loop;
         this.delivery = delivery;
         this.counters = counters;
-        this.news = new News(services, counters);
+        this.clientEvents = new ClientEvents(services, counters);
     }
 
     /** What all sessions use of the broker. */
-    public Services services() {
+    public SessionServices services() {
         return services;
     }
 
@@ -49,8 +49,8 @@ public final class LoopContext {
     }
 
     /** Tells listeners what happens on this loop. */
-    public News news() {
-        return news;
+    public ClientEvents clientEvents() {
+        return clientEvents;
     }
 
     /** Who may write messages anew that are not in memory. */
@@ -70,7 +70,7 @@ public final class LoopContext {
         Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
         retain(message);
         boolean any = delivery.route(message);
-        news.published(message, packetId, any);
+        clientEvents.published(message, packetId, any);
         return any;
     }
 

@@ -7,18 +7,18 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 
 /**
  * The shelf of a session whose node has left its cluster: what the copies had is written anew for this node alone, some at a time, the
  * oldest first.
  */
-final class MovingShelf implements Shelf {
+final class MovingShelf implements SessionShelf {
     private final SessionRecords records;
     private final Turns turns;
     private final LoopJournal loop;
-    private final Shelf from;
-    private final Shelf to;
+    private final SessionShelf from;
+    private final SessionShelf to;
     private final Runnable whenMoved;
     private final Portion portion = new Portion();
 
@@ -36,7 +36,7 @@ final class MovingShelf implements Shelf {
      * @param records who keeps the messages from now on
      * @param whenMoved called when there is more to be read
      */
-    MovingShelf(SessionRecords records, Turns turns, LoopJournal loop, Shelf from, Runnable whenMoved) {
+    MovingShelf(SessionRecords records, Turns turns, LoopJournal loop, SessionShelf from, Runnable whenMoved) {
         this.records = records;
         this.turns = turns;
         this.loop = loop;

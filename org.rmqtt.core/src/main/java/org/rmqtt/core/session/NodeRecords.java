@@ -10,7 +10,7 @@ import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.KeptEntry;
 import org.rmqtt.core.journal.KeptMessage;
 import org.rmqtt.core.journal.SessionNumbers;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.journal.StoredShelf;
 import org.rmqtt.core.journal.Written;
 import org.rmqtt.core.routing.Share;
@@ -135,7 +135,7 @@ final class NodeRecords implements SessionRecords {
     }
 
     @Override
-    public Shelf shelf() {
+    public SessionShelf shelf() {
         return new StoredShelf(session.context().delivery().memory());
     }
 

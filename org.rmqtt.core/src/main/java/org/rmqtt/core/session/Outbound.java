@@ -22,7 +22,7 @@ import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.core.copies.CopiedEntry;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.KeptEntry;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.journal.StoredContent;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -97,8 +97,8 @@ public final class Outbound {
         return session.records();
     }
 
-    private News news() {
-        return session.context().news();
+    private ClientEvents clientEvents() {
+        return session.context().clientEvents();
     }
 
     SessionMemory memory() {
@@ -245,7 +245,7 @@ public final class Outbound {
         Message shown = feed == null ? session.shown(message) : message;
         if (!connection.publish(
                 shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
-            news().dropped(session, message, DropReason.TOO_LARGE);
+            clientEvents().dropped(session, message, DropReason.TOO_LARGE);
             SharedCopies.settled(session, share);
             settle(kept);
             return false;
@@ -265,7 +265,7 @@ public final class Outbound {
                 memory.fills(message);
             }
         }
-        news().delivered(session, message, qos, retain, packetId);
+        clientEvents().delivered(session, message, qos, retain, packetId);
         if (qos != QoS.AT_LEAST_ONCE) {
             // with QoS 2 nobody else may have it from now on [MQTT5-4.8.2-5]
             SharedCopies.settled(session, share);
@@ -278,7 +278,7 @@ public final class Outbound {
             drop(entry, DropReason.QUEUE_FULL);
         } else if (line.add(entry)) {
             // what is held back comes here again
-            news().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
+            clientEvents().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
         }
     }
 
@@ -288,7 +288,7 @@ public final class Outbound {
 
     /** Whether somebody has to know which message is dropped. */
     boolean asksForDropped() {
-        return debt != null || news().wantsDropped();
+        return debt != null || clientEvents().wantsDropped();
     }
 
     /** Others need the memory that this session has beyond its part. */
@@ -298,19 +298,19 @@ public final class Outbound {
 
     /** There is no memory for a message. */
     void dropForMemory(Queued entry) {
-        news().droppedForMemory(session, entry.message());
+        clientEvents().droppedForMemory(session, entry.message());
         missed(entry);
     }
 
     /** A message does not reach the client. */
     void drop(Queued entry, DropReason reason) {
-        news().dropped(session, entry.message(), reason);
+        clientEvents().dropped(session, entry.message(), reason);
         missed(entry);
     }
 
     /** Messages that only the journal had do not reach the client. */
     void droppedUnread(int count) {
-        news().droppedUnread(session, DropReason.QUEUE_FULL, count);
+        clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, count);
         if (feed != null) {
             feed.dropped(count);
         }
@@ -535,7 +535,7 @@ public final class Outbound {
             SharedCopies.withheld(session, inflight.message, inflight.qos, inflight.share);
         } else {
             SharedCopies.settled(session, inflight.share);
-            news().dropped(session, inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
+            clientEvents().dropped(session, inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
         }
     }
 
@@ -596,7 +596,7 @@ public final class Outbound {
         } else {
             if (inflight.state == InflightState.SENT) {
                 inflight.state = InflightState.RELEASED;
-                news().acked(session, inflight);
+                clientEvents().acked(session, inflight);
                 memory.settled(inflight);
                 inflight.message = null;
                 if (inflight.kept != null) {
@@ -651,7 +651,7 @@ public final class Outbound {
             quota++;
         }
         if (acknowledged) {
-            news().acked(session, inflight);
+            clientEvents().acked(session, inflight);
         }
         if (!queue.isEmpty() || resend != null || debt != null) {
             drain();
@@ -720,14 +720,14 @@ public final class Outbound {
             // who has read the journal has seen to it that there is room; others may follow this one
             queue.put(entry);
             queue.trim();
-            news().queued(session, entry.message(), entry.qos(), queue.size());
+            clientEvents().queued(session, entry.message(), entry.qos(), queue.size());
         } else {
             enqueue(queue, entry);
         }
     }
 
     /** The same for newer messages, which only the journal has; the last of them has this packet identifier. */
-    void restore(Shelf shelf, int lastPacketId) {
+    void restore(SessionShelf shelf, int lastPacketId) {
         queue.put(shelf);
         window.restore(List.of(), lastPacketId);
         queue.trim();

@@ -54,7 +54,7 @@ final class RetainedDebt {
             waiting += each.remaining();
         }
         if (waiting > MAX_MESSAGES) {
-            session.context().news().droppedUnread(session, DropReason.QUEUE_FULL, replay.remaining());
+            session.context().clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, replay.remaining());
         } else {
             replays.add(replay);
         }

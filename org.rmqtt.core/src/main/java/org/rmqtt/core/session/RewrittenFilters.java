@@ -141,7 +141,7 @@ public final class RewrittenFilters {
         }
     }
 
-    private Services services() {
+    private SessionServices services() {
         return session.context().services();
     }
 

@@ -19,7 +19,7 @@ import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.copies.StoredRecord;
 import org.rmqtt.core.journal.Inbox;
 import org.rmqtt.core.journal.Kept;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
@@ -37,7 +37,7 @@ public final class Session implements LocalClient {
     private final NodeRecords records = new NodeRecords(this);
     private final Outbound outbound;
     private final PacketIdSet unreleased = new PacketIdSet();
-    private final Transfer transfer = new Transfer(this);
+    private final SessionTransfer transfer = new SessionTransfer(this);
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
     private SessionDrops drops;
@@ -115,7 +115,7 @@ public final class Session implements LocalClient {
     }
 
     /** What the session needs to move between nodes. */
-    public Transfer transfer() {
+    public SessionTransfer transfer() {
         return transfer;
     }
 
@@ -157,7 +157,7 @@ public final class Session implements LocalClient {
         if (inbox != null) {
             records.restore(inbox);
             outbound.restore(inbox.content(context.delivery().keeping().journal()));
-            Shelf shelf = inbox.shelf(context.delivery().memory());
+            SessionShelf shelf = inbox.shelf(context.delivery().memory());
             if (shelf != null) {
                 outbound.restore(shelf, inbox.lastPacketId());
             }
@@ -203,7 +203,7 @@ public final class Session implements LocalClient {
     /** What another copy has is here. */
     public void restore(LedInbox inbox, List<StoredRecord> found) {
         outbound.restore(copied.restore(inbox, found));
-        Shelf shelf = copied.takeShelf();
+        SessionShelf shelf = copied.takeShelf();
         if (shelf != null) {
             outbound.restore(shelf, copied.lastPacketId());
         }
@@ -629,6 +629,6 @@ public final class Session implements LocalClient {
             old.loseSession(reason, why);
         }
         context.services().registry().remove(this);
-        context.news().terminated(this, why);
+        context.clientEvents().terminated(this, why);
     }
 }

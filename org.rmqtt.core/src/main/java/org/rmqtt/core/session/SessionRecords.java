@@ -5,7 +5,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.journal.Kept;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.routing.Share;
 
 /**
@@ -44,7 +44,7 @@ public interface SessionRecords {
     boolean mayLeave();
 
     /** An empty place for those. */
-    Shelf shelf();
+    SessionShelf shelf();
 
     /** Keeps that the client has a QoS 2 message for which PUBCOMP is awaited. */
     Kept released(int packetId);

@@ -5,7 +5,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.obligation.WillPublisher;
+import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.state.Obligation;
 
 /**

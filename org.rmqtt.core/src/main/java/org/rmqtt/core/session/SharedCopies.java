@@ -17,7 +17,7 @@ final class SharedCopies {
     /** The client may not have a message any more; another member gets one that came by a shared subscription. */
     static void withheld(Session session, Message message, QoS qos, Share share) {
         if (share == null) {
-            session.context().news().dropped(session, message, DropReason.REFUSED);
+            session.context().clientEvents().dropped(session, message, DropReason.REFUSED);
         } else {
             session.loop().schedule(() -> passOn(session, message, qos, share), WITHHELD_MILLIS, TimeUnit.MILLISECONDS);
         }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /**
  * The shared state of the broker: which nodes are up, who owns each client id, who subscribes to what, and what is still
@@ -103,7 +103,7 @@ public final class BrokerState {
     }
 
     /** Applies the next command of a log of one node, which has one clock only. */
-    public Reply apply(long index, Command command) {
+    public CommandReply apply(long index, Command command) {
         return apply(index, 0, command);
     }
 
@@ -115,7 +115,7 @@ public final class BrokerState {
      * @return the reply for the submitter; a refusal leaves the state as it was
      * @throws IllegalStateException if the state is at a level that this release does not know
      */
-    public Reply apply(long index, long takenMillis, Command command) {
+    public CommandReply apply(long index, long takenMillis, Command command) {
         if (index <= data.appliedIndex) {
             throw new IllegalArgumentException("index " + index + " after " + data.appliedIndex);
         }
@@ -126,14 +126,14 @@ public final class BrokerState {
         if (isOfInboxes(command) && !inboxes.apply()) {
             // as a release that does not know the command
             skip(index);
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         data.observer().begin(index);
         data.appliedIndex = index;
         data.obligations.startOf(index);
         Reason refusal = refusal(takenMillis, command);
-        Reply reply = refusal == null ? dispatch(command) : new Reply.Refused(refusal);
-        data.digest = (data.digest ^ index ^ Reply.fingerprint(reply)) * DIGEST_PRIME;
+        CommandReply reply = refusal == null ? dispatch(command) : new CommandReply.Refused(refusal);
+        data.digest = (data.digest ^ index ^ CommandReply.fingerprint(reply)) * DIGEST_PRIME;
         data.observer().end(index);
         return reply;
     }
@@ -172,7 +172,7 @@ public final class BrokerState {
         return null;
     }
 
-    private Reply dispatch(Command command) {
+    private CommandReply dispatch(Command command) {
         if (command instanceof Command.Claim c) {
             return clients.claim(c);
         } else if (command instanceof Command.Subscribe c) {
@@ -189,7 +189,7 @@ public final class BrokerState {
             return clients.imports(c);
         } else if (command instanceof Command.Done c) {
             data.obligations.done(c.obligationId());
-            return Reply.Accepted.INSTANCE;
+            return CommandReply.Accepted.INSTANCE;
         } else if (command instanceof Command.NodeUp c) {
             return nodes.up(c);
         } else if (command instanceof Command.NodeDown c) {

@@ -17,9 +17,9 @@ public final class ClientRecord {
     private Command.NodeRef formerGiver;
     volatile long epoch;
     long connectionId;
-    Reply claimReply;
+    CommandReply claimReply;
     long lastNumber;
-    Reply lastReply;
+    CommandReply lastReply;
 
     // changes with the connection
     volatile boolean online;

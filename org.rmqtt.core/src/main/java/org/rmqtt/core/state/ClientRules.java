@@ -3,7 +3,7 @@ package org.rmqtt.core.state;
 import java.util.function.Function;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.StateObserver.Removal;
 
 /** The rules by which clients come, subscribe and go; see {@link BrokerState}. */
@@ -18,11 +18,11 @@ final class ClientRules {
 
     // ---- claims
 
-    Reply claim(Command.Claim command) {
+    CommandReply claim(Command.Claim command) {
         ClientRecord client = data.clients.get(command.clientId());
         if (client != null
                 && client.connectionId == command.connectionId()
-                && client.claimReply instanceof Reply.Claimed
+                && client.claimReply instanceof CommandReply.Claimed
                 && client.online
                 && client.owner.equals(command.origin())) {
             return client.claimReply;
@@ -41,7 +41,7 @@ final class ClientRules {
         if (client == null) {
             client = data.create(command.clientId());
         }
-        Reply reply = new Reply.Claimed(data.appliedIndex, old == null ? -1 : old.id(), present);
+        CommandReply reply = new CommandReply.Claimed(data.appliedIndex, old == null ? -1 : old.id(), present);
         take(client, command.origin(), command.connectionId(), reply);
         client.online = true;
         client.expirySeconds = command.expirySeconds();
@@ -60,7 +60,7 @@ final class ClientRules {
         return reply;
     }
 
-    private void take(ClientRecord client, NodeRef owner, long connectionId, Reply reply) {
+    private void take(ClientRecord client, NodeRef owner, long connectionId, CommandReply reply) {
         data.obligations.dropExpiry(client.clientId());
         client.ownedBy(owner, data.appliedIndex);
         client.connectionId = connectionId;
@@ -82,20 +82,20 @@ final class ClientRules {
         client.will = null;
     }
 
-    Reply imports(Command.Import command) {
+    CommandReply imports(Command.Import command) {
         ClientRecord client = data.clients.get(command.clientId());
         if (client != null
                 && client.connectionId == command.connectionId()
-                && client.claimReply instanceof Reply.Imported
+                && client.claimReply instanceof CommandReply.Imported
                 && client.owner.equals(command.origin())) {
             return client.claimReply;
         }
         if (inboxes.apply() && command.returning() && command.expirySeconds() > 0) {
             // others have gone on with its inbox: what the returning node holds has nothing to say
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         if (client != null && !wins(command, client)) {
-            return new Reply.Imported(client.epoch, client.owner.id(), -1);
+            return new CommandReply.Imported(client.epoch, client.owner.id(), -1);
         }
         NodeRef old = client == null ? null : client.owner;
         boolean willIsUnsent = !command.returning();
@@ -108,7 +108,8 @@ final class ClientRules {
         }
         boolean moves = old != null && !old.equals(command.origin());
         long from = moves && data.isUp(old) ? old.id() : -1;
-        Reply reply = new Reply.Imported(data.appliedIndex, command.origin().id(), from);
+        CommandReply reply =
+                new CommandReply.Imported(data.appliedIndex, command.origin().id(), from);
         take(client, command.origin(), command.connectionId(), reply);
         client.online = command.online();
         client.expirySeconds = command.expirySeconds();
@@ -150,14 +151,14 @@ final class ClientRules {
 
     // ---- the end of connections and sessions
 
-    Reply disconnected(Command.Disconnected command) {
+    CommandReply disconnected(Command.Disconnected command) {
         ClientRecord client = data.clients.get(command.clientId());
         if (client.online) {
             data.touch(client);
             client.timeMillis = command.timeMillis();
             goOffline(client, command.expirySeconds(), command.sendWill());
         }
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 
     void goOffline(ClientRecord client, long expirySeconds, boolean sendWill) {
@@ -186,18 +187,18 @@ final class ClientRules {
         data.observer().changed(client);
     }
 
-    Reply expired(Command.Expired command) {
+    CommandReply expired(Command.Expired command) {
         ClientRecord client = data.clients.get(command.clientId());
         if (client.online || !data.obligations.expiryIsDue(command.clientId(), command.timeMillis())) {
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         end(client, Removal.EXPIRED);
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 
-    Reply terminated(Command.Terminated command) {
+    CommandReply terminated(Command.Terminated command) {
         end(data.clients.get(command.clientId()), Removal.TERMINATED);
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 
     void end(ClientRecord client, Removal why) {
@@ -218,26 +219,26 @@ final class ClientRules {
 
     // ---- subscriptions
 
-    Reply subscribe(Command.Subscribe command) {
+    CommandReply subscribe(Command.Subscribe command) {
         ClientRecord client = data.clients.get(command.clientId());
-        Reply reply = numbered(client, command.number(), it -> data.subscriptions.subscribe(it, command));
+        CommandReply reply = numbered(client, command.number(), it -> data.subscriptions.subscribe(it, command));
         if (command.report()) {
             data.observer().reportWanted(command.origin(), data.appliedIndex);
         }
         return reply;
     }
 
-    Reply unsubscribe(Command.Unsubscribe command) {
+    CommandReply unsubscribe(Command.Unsubscribe command) {
         ClientRecord client = data.clients.get(command.clientId());
         return numbered(client, command.number(), it -> data.subscriptions.unsubscribe(it, command));
     }
 
-    private Reply numbered(ClientRecord client, long number, Function<ClientRecord, Reply> action) {
+    private CommandReply numbered(ClientRecord client, long number, Function<ClientRecord, CommandReply> action) {
         if (number <= client.lastNumber) {
-            return number == client.lastNumber ? client.lastReply : new Reply.Refused(Reason.NOT_APPLICABLE);
+            return number == client.lastNumber ? client.lastReply : new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         data.touch(client);
-        Reply reply = action.apply(client);
+        CommandReply reply = action.apply(client);
         client.lastNumber = number;
         client.lastReply = reply;
         return reply;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.StateObserver.Removal;
 
 /**
@@ -149,14 +149,14 @@ final class InboxRules {
 
     // ---- commands
 
-    Reply keep(Command.Keep command) {
+    CommandReply keep(Command.Keep command) {
         List<Long> copies =
                 command.copies().stream().map(NodeRef::id).distinct().toList();
         boolean may = !copies.isEmpty()
                 && command.copies().stream().allMatch(data::isUp)
                 && data.stores.keySet().containsAll(copies);
         if (!may) {
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         int changed = 0;
         for (Command.Inbox each : command.inboxes()) {
@@ -167,13 +167,13 @@ final class InboxRules {
                 changed++;
             }
         }
-        return new Reply.Changed(changed);
+        return new CommandReply.Changed(changed);
     }
 
-    Reply promote(Command.Promote command) {
+    CommandReply promote(Command.Promote command) {
         NodeRecord to = data.nodes.get(command.to());
         if (to == null) {
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         int changed = 0;
         for (Command.Inbox each : command.inboxes()) {
@@ -193,7 +193,7 @@ final class InboxRules {
                 changed++;
             }
         }
-        return new Reply.Changed(changed);
+        return new CommandReply.Changed(changed);
     }
 
     private ClientRecord current(Command.Inbox inbox) {
@@ -203,13 +203,13 @@ final class InboxRules {
         return current ? client : null;
     }
 
-    Reply giveUp(Command.GiveUp command, ClientRules clients) {
+    CommandReply giveUp(Command.GiveUp command, ClientRules clients) {
         Set<Long> nodes = Set.copyOf(command.nodes());
         if (nodes.stream().anyMatch(data.nodes::containsKey)) {
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         List<ClientRecord> lost = withInbox(place -> nodes.containsAll(place.copies()));
         lost.forEach(client -> clients.end(client, Removal.LOST));
-        return new Reply.Changed(lost.size());
+        return new CommandReply.Changed(lost.size());
     }
 }

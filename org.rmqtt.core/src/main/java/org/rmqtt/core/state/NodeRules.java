@@ -2,7 +2,7 @@ package org.rmqtt.core.state;
 
 import java.util.Comparator;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.StateObserver.Gone;
 import org.rmqtt.core.state.StateObserver.Removal;
 
@@ -20,16 +20,16 @@ final class NodeRules {
         this.inboxes = inboxes;
     }
 
-    Reply up(Command.NodeUp command) {
+    CommandReply up(Command.NodeUp command) {
         if (data.level < command.minLevel() || data.level > command.maxLevel()) {
-            return new Reply.Refused(Reason.LEVEL_NOT_SUPPORTED);
+            return new CommandReply.Refused(Reason.LEVEL_NOT_SUPPORTED);
         }
         NodeRecord known = data.nodes.get(command.nodeId());
         if (inboxes.apply()) {
             inboxes.store(command.nodeId(), command.store());
         }
         if (known != null && known.instance() == command.instance()) {
-            return new Reply.Up(known.ref());
+            return new CommandReply.Up(known.ref());
         }
         NodeRef ref = new NodeRef(command.nodeId(), data.appliedIndex);
         if (known != null) {
@@ -42,22 +42,22 @@ final class NodeRules {
             abandon(known.ref(), false, ref.id());
         }
         adoptOrphans(ref.id());
-        return new Reply.Up(ref);
+        return new CommandReply.Up(ref);
     }
 
-    Reply down(Command.NodeDown command) {
+    CommandReply down(Command.NodeDown command) {
         if (!data.isUp(command.node())) {
-            return new Reply.Refused(Reason.NODE_NOT_UP);
+            return new CommandReply.Refused(Reason.NODE_NOT_UP);
         }
         data.nodes.remove(command.node().id());
         data.observer().nodeGone(command.node(), Gone.DOWN);
         abandon(command.node(), false, NOBODY);
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 
-    Reply left(Command.NodeLeft command) {
+    CommandReply left(Command.NodeLeft command) {
         if (!data.isUp(command.node())) {
-            return new Reply.Refused(Reason.NODE_NOT_UP);
+            return new CommandReply.Refused(Reason.NODE_NOT_UP);
         }
         data.nodes.remove(command.node().id());
         data.observer().nodeGone(command.node(), Gone.LEFT);
@@ -71,7 +71,7 @@ final class NodeRules {
             }
         }
         abandon(command.node(), true, NOBODY);
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 
     /** What a node that is gone still held: wills are owed, clean sessions end, persistent ones find an adopter. */
@@ -114,19 +114,19 @@ final class NodeRules {
         return known ? next : 0;
     }
 
-    Reply setLevel(Command.SetLevel command) {
+    CommandReply setLevel(Command.SetLevel command) {
         if (command.level() < data.level) {
-            return new Reply.Refused(Reason.NOT_APPLICABLE);
+            return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
         boolean known = data.nodes.values().stream().allMatch(node -> node.supports(command.level()));
         if (!known || data.nodes.isEmpty()) {
-            return new Reply.Refused(Reason.LEVEL_NOT_SUPPORTED);
+            return new CommandReply.Refused(Reason.LEVEL_NOT_SUPPORTED);
         }
         data.level = command.level();
         if (inboxes.apply()) {
             inboxes.enlistAll();
         }
         data.observer().levelReached(data.level);
-        return Reply.Accepted.INSTANCE;
+        return CommandReply.Accepted.INSTANCE;
     }
 }

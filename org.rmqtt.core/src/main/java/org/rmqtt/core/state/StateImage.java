@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.rmqtt.core.state.Reply.Grant;
+import org.rmqtt.core.state.CommandReply.Grant;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.ClientRecordProto;
 import org.rmqtt.wire.InboxPlaceProto;
@@ -162,21 +162,21 @@ public final class StateImage implements AutoCloseable {
                 .setExpirySeconds(client.expirySeconds)
                 .setMaxQueue(client.maxQueue)
                 .setTimeMillis(client.timeMillis);
-        if (client.claimReply instanceof Reply.Claimed claimed) {
+        if (client.claimReply instanceof CommandReply.Claimed claimed) {
             proto.setClaimedEpoch(claimed.epoch())
                     .setPreviousOwner(claimed.previousOwner())
                     .setSessionPresent(claimed.sessionPresent());
-        } else if (client.claimReply instanceof Reply.Imported imported) {
+        } else if (client.claimReply instanceof CommandReply.Imported imported) {
             proto.setClaimedEpoch(imported.epoch())
                     .setPreviousOwner(imported.owner())
                     .setImportedFrom(imported.from())
                     .setImported(true);
         }
-        if (client.lastReply instanceof Reply.Subscribed subscribed) {
+        if (client.lastReply instanceof CommandReply.Subscribed subscribed) {
             proto.setLastIndex(subscribed.index());
             proto.setLastGrants(
                     bytes(subscribed.grants().stream().mapToInt(Grant::ordinal).toArray()));
-        } else if (client.lastReply instanceof Reply.Unsubscribed done) {
+        } else if (client.lastReply instanceof CommandReply.Unsubscribed done) {
             proto.setLastExisted(
                     bytes(done.existed().stream().mapToInt(was -> was ? 1 : 0).toArray()));
         }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.cluster.NewerReleaseException;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Grant;
+import org.rmqtt.core.state.CommandReply.Grant;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.ClientRecordProto;
 import org.rmqtt.wire.InboxPlaceProto;
@@ -85,8 +85,9 @@ final class StateReader {
         client.epoch = proto.getEpoch();
         client.connectionId = proto.getConnectionId();
         client.claimReply = proto.getImported()
-                ? new Reply.Imported(proto.getClaimedEpoch(), proto.getPreviousOwner(), proto.getImportedFrom())
-                : new Reply.Claimed(proto.getClaimedEpoch(), proto.getPreviousOwner(), proto.getSessionPresent());
+                ? new CommandReply.Imported(proto.getClaimedEpoch(), proto.getPreviousOwner(), proto.getImportedFrom())
+                : new CommandReply.Claimed(
+                        proto.getClaimedEpoch(), proto.getPreviousOwner(), proto.getSessionPresent());
         client.lastNumber = proto.getLastNumber();
         client.lastReply = lastReply(proto);
         client.online = proto.getOnline();
@@ -103,19 +104,19 @@ final class StateReader {
         data.subscriptions.join(client, CommandCodec.filters(proto.getSubscriptionsList()), true);
     }
 
-    private static Reply lastReply(ClientRecordProto proto) {
+    private static CommandReply lastReply(ClientRecordProto proto) {
         if (!proto.getLastGrants().isEmpty()) {
             List<Grant> grants = new ArrayList<>();
             for (ByteString.ByteIterator bytes = proto.getLastGrants().iterator(); bytes.hasNext(); ) {
                 grants.add(GRANTS[bytes.nextByte()]);
             }
-            return new Reply.Subscribed(grants, proto.getLastIndex(), proto.getSubscriptionsCount());
+            return new CommandReply.Subscribed(grants, proto.getLastIndex(), proto.getSubscriptionsCount());
         }
         List<Boolean> existed = new ArrayList<>();
         for (ByteString.ByteIterator bytes = proto.getLastExisted().iterator(); bytes.hasNext(); ) {
             existed.add(bytes.nextByte() != 0);
         }
-        return existed.isEmpty() ? null : new Reply.Unsubscribed(existed, proto.getSubscriptionsCount());
+        return existed.isEmpty() ? null : new CommandReply.Unsubscribed(existed, proto.getSubscriptionsCount());
     }
 
     private void obligation(ObligationProto proto) {

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.core.state.Reply.Grant;
+import org.rmqtt.core.state.CommandReply.Grant;
 
 /** The subscriptions of a {@link BrokerState}: they hang on the clients; here is counted who holds a limited filter. */
 final class SubscriptionBook {
@@ -15,12 +15,12 @@ final class SubscriptionBook {
         this.data = data;
     }
 
-    Reply subscribe(ClientRecord client, Command.Subscribe command) {
+    CommandReply subscribe(ClientRecord client, Command.Subscribe command) {
         List<Grant> grants = new ArrayList<>(command.filters().size());
         for (Command.Filter filter : command.filters()) {
             grants.add(subscribe(client, filter));
         }
-        return new Reply.Subscribed(
+        return new CommandReply.Subscribed(
                 grants, data.appliedIndex, client.subscriptions().size());
     }
 
@@ -65,7 +65,7 @@ final class SubscriptionBook {
         }
     }
 
-    Reply unsubscribe(ClientRecord client, Command.Unsubscribe command) {
+    CommandReply unsubscribe(ClientRecord client, Command.Unsubscribe command) {
         List<Boolean> existed = new ArrayList<>(command.filters().size());
         for (String text : command.filters()) {
             Subscription subscription = client.remove(text);
@@ -74,7 +74,7 @@ final class SubscriptionBook {
             }
             existed.add(subscription != null);
         }
-        return new Reply.Unsubscribed(existed, client.subscriptions().size());
+        return new CommandReply.Unsubscribed(existed, client.subscriptions().size());
     }
 
     void forgetAll(ClientRecord client) {

@@ -18,7 +18,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.TestNet;
-import org.rmqtt.core.hook.TestHooks;
+import org.rmqtt.core.plugin.TestHooks;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;

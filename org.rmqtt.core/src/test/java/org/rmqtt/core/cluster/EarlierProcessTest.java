@@ -20,7 +20,7 @@ import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /** What a process before this one has left in the journal of a node. */
 class EarlierProcessTest {
@@ -38,10 +38,10 @@ class EarlierProcessTest {
         node.open(client);
         Function<NodeRef, Command> claim = self -> new Command.Claim(
                 self, client, 1, false, BrokerState.NEVER_EXPIRES, will, 100, System.currentTimeMillis());
-        return ((Reply.Claimed) node.submit(claim).join()).epoch();
+        return ((CommandReply.Claimed) node.submit(claim).join()).epoch();
     }
 
-    private static CompletableFuture<Reply> subscribe(TestNode node, String client, long epoch, String filter) {
+    private static CompletableFuture<CommandReply> subscribe(TestNode node, String client, long epoch, String filter) {
         List<Command.Filter> filters = List.of(
                 new Command.Filter(TopicFilter.parse(filter).orElseThrow(), SubscriptionOptions.of(QoS.AT_LEAST_ONCE)));
         return node.submit(self -> new Command.Subscribe(self, client, epoch, 1, filters, false));
@@ -109,10 +109,10 @@ class EarlierProcessTest {
         MemoryJournal slow = new MemoryJournal();
         try (TestNode node = new TestNode(1)) {
             use(node, slow);
-            CompletableFuture<Reply> confirmed = subscribe(node, "a", connect(node, "a", null), "t");
+            CompletableFuture<CommandReply> confirmed = subscribe(node, "a", connect(node, "a", null), "t");
             assertThat(confirmed).isNotDone();
             slow.write();
-            assertThat(confirmed).isCompletedWithValueMatching(Reply.Subscribed.class::isInstance);
+            assertThat(confirmed).isCompletedWithValueMatching(CommandReply.Subscribed.class::isInstance);
         }
     }
 

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.StatesWithInboxes;
 
@@ -23,12 +23,13 @@ class GivingUpTest {
             (command, reply) -> reply.onReply(apply(command)));
     private long index;
 
-    private Reply apply(Command command) {
+    private CommandReply apply(Command command) {
         return state.apply(++index, command);
     }
 
     private NodeRef up(long node) {
-        return ((Reply.Up) apply(new Command.NodeUp(node, node, 1, StatesWithInboxes.LEVEL, 0, 100 + node))).node();
+        return ((CommandReply.Up) apply(new Command.NodeUp(node, node, 1, StatesWithInboxes.LEVEL, 0, 100 + node)))
+                .node();
     }
 
     @BeforeEach

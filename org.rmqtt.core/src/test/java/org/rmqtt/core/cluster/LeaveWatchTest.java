@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.rmqtt.core.cluster.handover.LeaveBarrier;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.StateObservers;
@@ -31,7 +32,7 @@ class LeaveWatchTest {
                 new Class<?>[] {StateObserver.class},
                 (proxy, method, arguments) -> heard.add(method));
         LeaveWatch watch = new LeaveWatch(
-                new NodeRef(1, 1), new StateObservers(List.of(follower)), List::of, new Farewell(List.of(2L)));
+                new NodeRef(1, 1), new StateObservers(List.of(follower)), List::of, new LeaveBarrier(List.of(2L)));
         Map<Class<?>, Object> some =
                 Map.of(long.class, 1L, int.class, 1, boolean.class, true, NodeRef.class, new NodeRef(2, 1));
 

@@ -29,7 +29,7 @@ import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.log.Replica;
+import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -199,7 +199,7 @@ public final class TestNet implements AutoCloseable {
         log.addAll(commands);
         for (Place place : places.values()) {
             if (place.hears()) {
-                Replica replica = place.cluster.replica;
+                StateReplica replica = place.cluster.replica;
                 replica.with(state -> {
                     commands.forEach(command -> replica.apply(command, 0));
                     replica.entryApplied();
@@ -217,7 +217,7 @@ public final class TestNet implements AutoCloseable {
 
     /** A node takes in some of the commands that it has missed. */
     void applyMissed(long nodeId, int most) {
-        Replica replica = place(nodeId).cluster.replica;
+        StateReplica replica = place(nodeId).cluster.replica;
         int from = (int) replica.applied();
         List<byte[]> all = List.copyOf(log);
         for (byte[] command : all.subList(from, Math.min(all.size(), from + most))) {
@@ -337,7 +337,7 @@ public final class TestNet implements AutoCloseable {
     /** Whether the log says of some inbox that no other node has a copy. */
     public boolean hasOnlyCopy(long nodeId) {
         awaitApplied();
-        Replica reader = new Replica();
+        StateReplica reader = new StateReplica();
         log.forEach(command -> reader.apply(command, 0));
         return reader.copies().containsKey(Set.of(nodeId));
     }

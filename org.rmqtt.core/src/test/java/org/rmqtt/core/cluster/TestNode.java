@@ -11,44 +11,45 @@ import java.util.function.Supplier;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.cluster.handover.Handovers;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.delivery.Deliveries;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.event.Events;
-import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptClients;
 import org.rmqtt.core.keep.KeptInboxCopies;
 import org.rmqtt.core.keep.KeptInboxes;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.log.ObligationRunner;
+import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
-import org.rmqtt.core.obligation.ObligationRunner;
-import org.rmqtt.core.obligation.OpenWills;
+import org.rmqtt.core.plugin.Events;
+import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.Leavers;
 import org.rmqtt.core.session.LoopContext;
-import org.rmqtt.core.session.Services;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
+import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.session.SessionWills;
 import org.rmqtt.core.session.Shelves;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /** The core of one node with one loop, without connections; log and network of the nodes are the {@link TestCluster}'s. */
-final class TestNode implements AutoCloseable {
+public final class TestNode implements AutoCloseable {
     private final NettyLoops loops = new NettyLoops(1, "nio");
     private final SessionRegistry registry = new SessionRegistry();
-    private final Deliveries deliveries;
+    private final NodeDelivery nodeDelivery;
     private final LoopContext context;
     private final LogSwitch log;
     final long id;
@@ -58,19 +59,19 @@ final class TestNode implements AutoCloseable {
     final Keeper keeper;
 
     private final Keeper all;
-    final Counters counters = new Counters(1);
+    public final Counters counters = new Counters(1);
     final OpenWills wills = new OpenWills(new MemoryBudget(1 << 20));
 
     /** Whether this node's clients are not to be read. */
     volatile boolean held;
 
-    TestNode(long id) {
+    public TestNode(long id) {
         this.id = id;
         SessionLoop loop = loop();
         Hooks hooks = new Hooks(counters);
         Routing routing = new Routing(new RoutingTable(id, 1, registry::get));
-        deliveries = new Deliveries(loops.all(), routing);
-        deliveries.on(loop).memory().budget().notices().countIn(counters);
+        nodeDelivery = new NodeDelivery(loops.all(), routing);
+        nodeDelivery.on(loop).memory().budget().notices().countIn(counters);
         log = new LogSwitch((client, before) -> before, () -> {}, Histogram.ofTimes());
         ClusterSide side = new ClusterSide();
         RetainedMessages retained = new RetainedMessages();
@@ -80,7 +81,7 @@ final class TestNode implements AutoCloseable {
             return new SessionWills(known == null ? session(client) : known);
         });
         context = new LoopContext(
-                new Services(
+                new SessionServices(
                         log,
                         registry,
                         hooks,
@@ -90,14 +91,14 @@ final class TestNode implements AutoCloseable {
                         side,
                         wills),
                 loop,
-                deliveries.on(loop),
+                nodeDelivery.on(loop),
                 counters.page(0));
         cluster = new Cluster(new ClusterParts(
                 id,
                 loops.all(),
                 log,
                 routing,
-                deliveries,
+                nodeDelivery,
                 registry,
                 this::session,
                 obligations,
@@ -108,7 +109,7 @@ final class TestNode implements AutoCloseable {
                 reason -> {},
                 new PublisherHold(hold -> held = hold)));
         KeptClients clients = new KeptClients(cluster);
-        KeptInboxes inboxes = new KeptInboxes(deliveries, loops.all(), registry, clients::sessionOf);
+        KeptInboxes inboxes = new KeptInboxes(nodeDelivery, loops.all(), registry, clients::sessionOf);
         keeper = new Keeper(List.of(clients));
         all = new Keeper(List.of(
                 clients, new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember), inboxes));
@@ -132,7 +133,11 @@ final class TestNode implements AutoCloseable {
 
     /** So many bytes of messages may be in memory from now on. */
     void setMemory(long bytes) {
-        deliveries.on(loop()).memory().budget().setLimit(bytes);
+        nodeDelivery.on(loop()).memory().budget().setLimit(bytes);
+    }
+
+    public Handovers handovers() {
+        return cluster.handovers;
     }
 
     SessionLoop loop() {
@@ -140,8 +145,8 @@ final class TestNode implements AutoCloseable {
     }
 
     /** Applies a command of this node to the log that it has now. */
-    CompletableFuture<Reply> submit(Function<NodeRef, Command> command) {
-        CompletableFuture<Reply> reply = new CompletableFuture<>();
+    CompletableFuture<CommandReply> submit(Function<NodeRef, Command> command) {
+        CompletableFuture<CommandReply> reply = new CompletableFuture<>();
         log.submit(command.apply(log.node()), reply::complete);
         return reply;
     }
@@ -165,7 +170,7 @@ final class TestNode implements AutoCloseable {
     /** Takes out what a session holds, by payload. */
     List<String> take(String clientId) {
         Session session = registry.get(clientId);
-        long memory = deliveries.on(loop()).memory().budget().limit();
+        long memory = nodeDelivery.on(loop()).memory().budget().limit();
         setMemory(1 << 20);
         Shelves.bringBack(List.of(session));
         setMemory(memory);
@@ -211,15 +216,15 @@ final class TestNode implements AutoCloseable {
     }
 
     void route(Message message) {
-        loop().execute(() -> deliveries.on(loop()).route(message));
+        loop().execute(() -> nodeDelivery.on(loop()).route(message));
     }
 
     /** Publishes a message; done when its publisher would be acknowledged. */
     CompletableFuture<Void> publish(Message message) {
         CompletableFuture<Void> accepted = new CompletableFuture<>();
         loop().execute(() -> {
-            deliveries.on(loop()).route(message);
-            Ticket ticket = deliveries.on(loop()).ticket();
+            nodeDelivery.on(loop()).route(message);
+            Ticket ticket = nodeDelivery.on(loop()).ticket();
             if (ticket == null) {
                 accepted.complete(null);
             } else {
@@ -232,14 +237,14 @@ final class TestNode implements AutoCloseable {
     /** Routes a QoS 2 message; gives the members of shared groups that are to have it. */
     List<SharedPick> pick(Message message) {
         return onLoop(() -> {
-            deliveries.on(loop()).route(message);
-            return deliveries.on(loop()).takePicked();
+            nodeDelivery.on(loop()).route(message);
+            return nodeDelivery.on(loop()).takePicked();
         });
     }
 
     /** Its publisher brings it again here, and these members were to have it. */
     void offer(Message message, List<SharedPick> picked) {
-        onLoop(() -> deliveries.on(loop()).offer(message, picked));
+        onLoop(() -> nodeDelivery.on(loop()).offer(message, picked));
     }
 
     private <T> T onLoop(Supplier<T> action) {

@@ -12,8 +12,8 @@ import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.InboxPlace;
-import org.rmqtt.core.state.Reply;
 import org.rmqtt.core.state.StatesWithInboxes;
 
 /** Which commands a keeper of copies gives; whether the promises hold with it is for the simulation. */
@@ -41,10 +41,10 @@ class CopyKeeperTest {
 
     private void submit(Command command, ReplyHandler reply) {
         kept.add((Command.Keep) command);
-        reply.onReply(isLogThere ? apply(command) : new Reply.Refused(Reply.Reason.UNAVAILABLE));
+        reply.onReply(isLogThere ? apply(command) : new CommandReply.Refused(CommandReply.Reason.UNAVAILABLE));
     }
 
-    private Reply apply(Command command) {
+    private CommandReply apply(Command command) {
         return state.apply(++index, command);
     }
 

@@ -22,8 +22,8 @@ import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.Reply;
 import org.rmqtt.core.state.StateObserver;
 
 /** What a node alone knows of its clients after a crash is what it knew at the last write. */
@@ -48,17 +48,17 @@ class KeptClientsTest {
 
         private void replace(Filler filler) {
             state = new BrokerState(new StateObserver() {});
-            self = ((Reply.Up) state.apply(1, new Command.NodeUp(1, 1, 1, 1, now[0]))).node();
+            self = ((CommandReply.Up) state.apply(1, new Command.NodeUp(1, 1, 1, 1, now[0]))).node();
             filler.fill(state, self, client -> false);
             kept.follow(state);
             state.observe(kept);
         }
 
-        Reply apply(Command command) {
+        CommandReply apply(Command command) {
             return state.apply(state.appliedIndex() + 1, command);
         }
 
-        Reply claim(String client, boolean clean, long expirySeconds, Will will) {
+        CommandReply claim(String client, boolean clean, long expirySeconds, Will will) {
             return apply(
                     new Command.Claim(self, client, state.appliedIndex() + 1, clean, expirySeconds, will, 10, now[0]));
         }
@@ -68,7 +68,7 @@ class KeptClientsTest {
             return known == null ? -1 : known.epoch();
         }
 
-        Reply subscribe(String client, long number, String filter, int id) {
+        CommandReply subscribe(String client, long number, String filter, int id) {
             SubscriptionOptions options = new SubscriptionOptions(QoS.AT_LEAST_ONCE, true, false, 2, id);
             return apply(new Command.Subscribe(
                     self,
@@ -79,7 +79,7 @@ class KeptClientsTest {
                     false));
         }
 
-        Reply leave(String client, long expirySeconds, boolean sendWill) {
+        CommandReply leave(String client, long expirySeconds, boolean sendWill) {
             return apply(new Command.Disconnected(self, client, epoch(client), expirySeconds, sendWill, now[0]));
         }
 

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 class LogSwitchTest {
     private final List<Command> submitted = new ArrayList<>();
-    private final List<Reply> replies = new ArrayList<>();
+    private final List<CommandReply> replies = new ArrayList<>();
     private final LogSwitch log = new LogSwitch((clientId, before) -> before + 100, () -> {}, Histogram.ofTimes());
-    private final CommandLog behind = (command, reply) -> submitted.add(command);
+    private final StateLog behind = (command, reply) -> submitted.add(command);
 
     @Test
     void aCommandOfALifeThatHasTheSameNumberByChanceIsSaidAnew() {
@@ -35,6 +35,6 @@ class LogSwitchTest {
         log.open(behind, new NodeRef(1, 1));
         log.submit(new Command.NodeLeft(new NodeRef(1, 1), true, 0), replies::add);
         assertThat(submitted).isEmpty();
-        assertThat(replies).containsExactly(new Reply.Refused(Reason.NOT_APPLICABLE));
+        assertThat(replies).containsExactly(new CommandReply.Refused(Reason.NOT_APPLICABLE));
     }
 }

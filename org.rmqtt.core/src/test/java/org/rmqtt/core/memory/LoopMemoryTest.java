@@ -98,7 +98,7 @@ class LoopMemoryTest {
     void loopsTellInSteps() {
         LoopMemory loop = new LoopMemory(budget);
         int weight = LoopMemory.weigh(message(100));
-        int most = Tally.STEP / weight;
+        int most = LoopTally.STEP / weight;
         for (int i = 0; i < most; i++) {
             loop.hold(message(100));
         }

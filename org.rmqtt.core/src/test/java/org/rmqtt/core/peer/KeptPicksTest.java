@@ -19,7 +19,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 
 /** What becomes of messages whose member of a shared group was at a node that died, on three nodes with real lanes. */
 class KeptPicksTest {
@@ -37,7 +37,7 @@ class KeptPicksTest {
             new MiniNode(id, nodes);
         }
         for (long id = 1; id <= 3; id++) {
-            refs.add(((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
+            refs.add(((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
         }
         nodes.forEach((id, node) -> node.join(refs.get(id.intValue() - 1)));
         MiniNode.run(nodes);
@@ -49,8 +49,8 @@ class KeptPicksTest {
     /** A member whose session ends with its node; its epoch. */
     private long member(long node, String client) {
         NodeRef ref = refs.get((int) node - 1);
-        Reply.Claimed claimed =
-                (Reply.Claimed) MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, 0, null, 10, 1));
+        CommandReply.Claimed claimed =
+                (CommandReply.Claimed) MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, 0, null, 10, 1));
         Command.Filter filter =
                 new Command.Filter(TopicFilter.parse(FILTER).orElseThrow(), SubscriptionOptions.of(QoS.AT_LEAST_ONCE));
         MiniNode.apply(nodes, new Command.Subscribe(ref, client, claimed.epoch(), 1, List.of(filter), false));

@@ -22,7 +22,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.StateObserver.Gone;
 import org.rmqtt.core.state.Subscription;
 import org.rmqtt.core.wire.WireMessages;
@@ -41,7 +41,7 @@ class LanesTest {
             new MiniNode(id, nodes);
         }
         for (long id = 1; id <= 3; id++) {
-            refs.add(((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
+            refs.add(((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
         }
         nodes.forEach((id, node) -> node.join(refs.get(id.intValue() - 1)));
         MiniNode.run(nodes);
@@ -49,8 +49,8 @@ class LanesTest {
 
     private void subscribe(long node, String client, String filter) {
         NodeRef ref = refs.get((int) node - 1);
-        Reply.Claimed claimed =
-                (Reply.Claimed) MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, 100, null, 10, 1));
+        CommandReply.Claimed claimed =
+                (CommandReply.Claimed) MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, 100, null, 10, 1));
         MiniNode.apply(
                 nodes,
                 new Command.Subscribe(
@@ -212,7 +212,7 @@ class LanesTest {
         subscribe(2, "two", "t");
         nodes.get(1L).cut = true;
         route("1");
-        NodeRef anew = ((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
+        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
         refs.set(1, anew);
         nodes.get(2L).join(anew);
         nodes.get(1L).cut = false;
@@ -231,7 +231,7 @@ class LanesTest {
         two.cut = true;
         route("1", "2");
         assertThat(two.of("two")).containsExactly("1", "2");
-        NodeRef anew = ((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
+        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
         refs.set(1, anew);
         subscribe(2, "new", "t");
         // comes before that node knows its new life
@@ -308,7 +308,7 @@ class LanesTest {
         one.duringUp = () -> one.hub
                 .lanes(one)
                 .forward(message(Origin.Kind.CUSTOM, 1, "meanwhile", 502), 3, upAt - 1, new Ticket(), false);
-        NodeRef anew = ((Reply.Up) MiniNode.apply(nodes, new Command.NodeUp(3, 33, 1, 2, 1))).node();
+        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(3, 33, 1, 2, 1))).node();
         nodes.get(3L).join(anew);
         nodes.get(3L).owed = one.owed;
         one.cut = false;

@@ -19,8 +19,8 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.delivery.Deliveries;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
@@ -30,7 +30,7 @@ import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.StateObservers;
 import org.rmqtt.wire.BarrierProto;
@@ -54,7 +54,7 @@ final class MiniNode implements SessionLoop, PeerItems {
     private final Map<String, LocalClient> clients = new HashMap<>();
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Routing routing;
-    private final Deliveries deliveries;
+    private final NodeDelivery nodeDelivery;
     final PeerHub hub;
     boolean cut;
     Consumer<ItemProto> watch = item -> {};
@@ -73,8 +73,8 @@ final class MiniNode implements SessionLoop, PeerItems {
         this.all = all;
         RoutingTable table = new RoutingTable(id, 1, name -> clients.computeIfAbsent(name, Receiver::new));
         routing = new Routing(table);
-        deliveries = new Deliveries(List.of(this), routing);
-        hub = new PeerHub(routing, deliveries, List.of(this), counters);
+        nodeDelivery = new NodeDelivery(List.of(this), routing);
+        hub = new PeerHub(routing, nodeDelivery, List.of(this), counters);
         hub.start(this, message -> null);
         state.observe(new StateObservers(List.of(hub.early(), table, hub, new During())));
         all.put(id, this);
@@ -88,8 +88,8 @@ final class MiniNode implements SessionLoop, PeerItems {
     }
 
     /** Applies a command on all nodes. */
-    static Reply apply(Map<Long, MiniNode> all, Command command) {
-        Reply reply = null;
+    static CommandReply apply(Map<Long, MiniNode> all, Command command) {
+        CommandReply reply = null;
         for (MiniNode node : all.values()) {
             reply = node.state.apply(node.state.appliedIndex() + 1, command);
         }
@@ -117,13 +117,13 @@ final class MiniNode implements SessionLoop, PeerItems {
     }
 
     void route(Message message) {
-        execute(() -> deliveries.on(this).route(message));
+        execute(() -> nodeDelivery.on(this).route(message));
         run(all);
     }
 
     /** Whether publishers are not to be read. */
     boolean isCongested() {
-        return deliveries.on(this).isCongested();
+        return nodeDelivery.on(this).isCongested();
     }
 
     /** The client that has got a message by a shared subscription is done with it. */

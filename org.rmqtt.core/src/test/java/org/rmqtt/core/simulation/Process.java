@@ -17,8 +17,8 @@ import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.InboxPlace;
-import org.rmqtt.core.state.Reply;
 import org.rmqtt.core.state.StatesWithInboxes;
 
 /** The memory of a node: its copy of the state, inboxes that it keeps and those that it leads. */
@@ -58,7 +58,7 @@ final class Process {
             return;
         }
         Command command = world.log.get(applied++);
-        Reply reply = state.apply(applied, command);
+        CommandReply reply = state.apply(applied, command);
         ReplyHandler waiting = submitted.remove(command);
         if (waiting != null) {
             waiting.onReply(reply);
@@ -69,13 +69,13 @@ final class Process {
         if (self != null && !state.isUp(self)) {
             leave();
         }
-        boolean comesUp = reply instanceof Reply.Up up
+        boolean comesUp = reply instanceof CommandReply.Up up
                 && command instanceof Command.NodeUp mine
                 && mine.instance() == instance
                 && state.isUp(up.node())
                 && self == null;
         if (comesUp) {
-            self = ((Reply.Up) reply).node();
+            self = ((CommandReply.Up) reply).node();
             known.clear();
         }
         if (self != null) {
@@ -89,7 +89,7 @@ final class Process {
                 }
             }
             routing.forgetTheDead();
-            if (command instanceof Command.Claim claim && reply instanceof Reply.Claimed) {
+            if (command instanceof Command.Claim claim && reply instanceof CommandReply.Claimed) {
                 serving.claimed(claim);
             }
         }
@@ -300,7 +300,7 @@ final class Process {
             // the log does not say what has become of them
             List<ReplyHandler> unanswered = List.copyOf(submitted.values());
             submitted.clear();
-            unanswered.forEach(each -> each.onReply(new Reply.Refused(Reply.Reason.UNAVAILABLE)));
+            unanswered.forEach(each -> each.onReply(new CommandReply.Refused(CommandReply.Reason.UNAVAILABLE)));
         }
         keeper.look(
                 self,

@@ -128,7 +128,7 @@ class BrokerStateSimulationTest {
                     ? submitted.get(submitted.size() - 1 - random.nextInt(Math.min(20, submitted.size())))
                     : next(random, state, random.nextInt(20) == 0 ? time + 100_000 : time);
             submitted.add(command);
-            Reply reply = state.apply(index, time, command);
+            CommandReply reply = state.apply(index, time, command);
             assertThat(replica.apply(index, time, travelled(command))).isEqualTo(reply);
             checkLevel(state, level, command, reply);
             level = state.level();
@@ -163,7 +163,7 @@ class BrokerStateSimulationTest {
             long index,
             long time,
             Command command,
-            Reply reply) {
+            CommandReply reply) {
         if (restored != null) {
             assertThat(restored.apply(index, time, command))
                     .as("a restored state answers alike")
@@ -297,8 +297,8 @@ class BrokerStateSimulationTest {
     }
 
     /** Brings the model to where the reply says it should be; epochs must grow. */
-    private void replay(Command command, Reply reply, BrokerState state) {
-        if (command instanceof Command.Claim c && reply instanceof Reply.Claimed claimed) {
+    private void replay(Command command, CommandReply reply, BrokerState state) {
+        if (command instanceof Command.Claim c && reply instanceof CommandReply.Claimed claimed) {
             assertThat(claimed.epoch())
                     .as("epochs grow")
                     .isGreaterThanOrEqualTo(model.epochs.getOrDefault(c.clientId(), 0L));
@@ -306,9 +306,9 @@ class BrokerStateSimulationTest {
             if (!claimed.sessionPresent() && claimed.epoch() == state.appliedIndex()) {
                 model.subscriptions.remove(c.clientId());
             }
-        } else if (command instanceof Command.Subscribe c && reply instanceof Reply.Subscribed subscribed) {
+        } else if (command instanceof Command.Subscribe c && reply instanceof CommandReply.Subscribed subscribed) {
             subscribed(c, subscribed);
-        } else if (command instanceof Command.Unsubscribe c && reply instanceof Reply.Unsubscribed) {
+        } else if (command instanceof Command.Unsubscribe c && reply instanceof CommandReply.Unsubscribed) {
             TreeMap<String, SubscriptionOptions> own = model.subscriptions.get(c.clientId());
             if (own != null && state.client(c.clientId()) != null) {
                 c.filters().stream()
@@ -317,7 +317,7 @@ class BrokerStateSimulationTest {
             }
         }
         if (command instanceof Command.Import c
-                && reply instanceof Reply.Imported imported
+                && reply instanceof CommandReply.Imported imported
                 && imported.epoch() == state.appliedIndex()) {
             Map<String, SubscriptionOptions> own =
                     model.subscriptions.computeIfAbsent(c.clientId(), id -> new TreeMap<>());
@@ -326,11 +326,11 @@ class BrokerStateSimulationTest {
         model.subscriptions.keySet().removeIf(client -> state.client(client) == null);
     }
 
-    private void subscribed(Command.Subscribe command, Reply.Subscribed reply) {
+    private void subscribed(Command.Subscribe command, CommandReply.Subscribed reply) {
         Map<String, SubscriptionOptions> own =
                 model.subscriptions.computeIfAbsent(command.clientId(), id -> new TreeMap<>());
         for (int i = 0; i < command.filters().size(); i++) {
-            if (reply.grants().get(i) != Reply.Grant.LIMIT_REACHED) {
+            if (reply.grants().get(i) != CommandReply.Grant.LIMIT_REACHED) {
                 Command.Filter filter = command.filters().get(i);
                 own.put(filter.filter().text(), filter.options());
             }
@@ -393,8 +393,8 @@ class BrokerStateSimulationTest {
     }
 
     /** A level is never taken back, and every node that is up knows it. */
-    private void checkLevel(BrokerState state, int before, Command command, Reply reply) {
-        if (command instanceof Command.NodeUp up && reply instanceof Reply.Up granted) {
+    private void checkLevel(BrokerState state, int before, Command command, CommandReply reply) {
+        if (command instanceof Command.NodeUp up && reply instanceof CommandReply.Up granted) {
             model.levels.putIfAbsent(granted.node(), up.maxLevel());
         }
         assertThat(state.level()).isBetween(before, highest);
@@ -405,11 +405,11 @@ class BrokerStateSimulationTest {
         assertThat(state.nextLevel()).isEqualTo(known && !state.nodes().isEmpty() ? state.level() + 1 : 0);
     }
 
-    private static void checkClock(BrokerState state, long now, Command command, Reply reply) {
+    private static void checkClock(BrokerState state, long now, Command command, CommandReply reply) {
         if (state.level() >= 2
                 && command instanceof Command.Timed timed
                 && timed.timeMillis() > now + BrokerState.MAX_AHEAD_MILLIS) {
-            assertThat(reply).as("a clock that is far ahead").isInstanceOf(Reply.Refused.class);
+            assertThat(reply).as("a clock that is far ahead").isInstanceOf(CommandReply.Refused.class);
         }
     }
 

@@ -12,7 +12,7 @@ import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /** Which nodes keep the inbox of a persistent session. */
 class InboxPlaceTest {
@@ -33,12 +33,13 @@ class InboxPlaceTest {
         }
     }
 
-    private Reply apply(Command command) {
+    private CommandReply apply(Command command) {
         return state.apply(++index, command);
     }
 
     private NodeRef up(long node, long instance, long store) {
-        return ((Reply.Up) apply(new Command.NodeUp(node, instance, 1, StatesWithInboxes.LEVEL, 0, store))).node();
+        return ((CommandReply.Up) apply(new Command.NodeUp(node, instance, 1, StatesWithInboxes.LEVEL, 0, store)))
+                .node();
     }
 
     private NodeRef node(long id) {
@@ -57,7 +58,7 @@ class InboxPlaceTest {
         return state.client("c").inbox();
     }
 
-    private Reply keep(NodeRef by, long configuration, NodeRef... copies) {
+    private CommandReply keep(NodeRef by, long configuration, NodeRef... copies) {
         return apply(new Command.Keep(by, List.of(copies), List.of(new Command.Inbox("c", configuration))));
     }
 
@@ -129,11 +130,11 @@ class InboxPlaceTest {
         apply(new Command.NodeDown(node(second), 0));
         assertThat(place().copies()).as("either may come back").isEqualTo(before.copies());
         assertThat(state.nodes()).contains(state.client("c").owner());
-        assertThat(apply(new Command.GiveUp(List.of(1L), 0))).isEqualTo(new Reply.Changed(0));
+        assertThat(apply(new Command.GiveUp(List.of(1L), 0))).isEqualTo(new CommandReply.Changed(0));
         assertThat(apply(new Command.GiveUp(List.of(1L, third(before)), 0)))
                 .as("a node that is up")
-                .isEqualTo(new Reply.Refused(Reason.NOT_APPLICABLE));
-        assertThat(apply(new Command.GiveUp(List.of(1L, second), 0))).isEqualTo(new Reply.Changed(1));
+                .isEqualTo(new CommandReply.Refused(Reason.NOT_APPLICABLE));
+        assertThat(apply(new Command.GiveUp(List.of(1L, second), 0))).isEqualTo(new CommandReply.Changed(1));
         assertThat(state.client("c")).isNull();
     }
 
@@ -150,14 +151,14 @@ class InboxPlaceTest {
     void onlyThePrimaryNamesCopiesAndOnlyAsItKnowsThem() {
         InboxPlace before = claim(1, true);
         NodeRef third = node(third(before));
-        assertThat(keep(third, before.configuration(), third)).isEqualTo(new Reply.Changed(0));
-        assertThat(keep(node(1), before.configuration() - 1, node(1), third)).isEqualTo(new Reply.Changed(0));
+        assertThat(keep(third, before.configuration(), third)).isEqualTo(new CommandReply.Changed(0));
+        assertThat(keep(node(1), before.configuration() - 1, node(1), third)).isEqualTo(new CommandReply.Changed(0));
         up(third.id(), 77, 100 + third.id());
         assertThat(keep(node(1), before.configuration(), node(1), third))
                 .as("it may have thrown away what it had")
-                .isEqualTo(new Reply.Refused(Reason.NOT_APPLICABLE));
+                .isEqualTo(new CommandReply.Refused(Reason.NOT_APPLICABLE));
         assertThat(keep(node(1), before.configuration(), node(1), node(third.id())))
-                .isEqualTo(new Reply.Changed(1));
+                .isEqualTo(new CommandReply.Changed(1));
         assertThat(place().copies()).containsExactly(1L, third.id());
     }
 
@@ -167,9 +168,9 @@ class InboxPlaceTest {
         long second = second(before, 1);
         Command promote =
                 new Command.Promote(node(second), second, List.of(new Command.Inbox("c", before.configuration())));
-        assertThat(apply(promote)).as("the client is connected").isEqualTo(new Reply.Changed(0));
+        assertThat(apply(promote)).as("the client is connected").isEqualTo(new CommandReply.Changed(0));
         apply(new Command.Disconnected(node(1), "c", state.client("c").epoch(), 100, false, 0));
-        assertThat(apply(promote)).isEqualTo(new Reply.Changed(1));
+        assertThat(apply(promote)).isEqualTo(new CommandReply.Changed(1));
         assertThat(state.client("c").owner()).isEqualTo(node(second));
         assertThat(place().term()).isEqualTo(index);
     }
@@ -193,7 +194,7 @@ class InboxPlaceTest {
         BrokerState now = StatesWithInboxes.create();
         BrokerState before = new BrokerState(NOBODY, 1);
         Command up = new Command.NodeUp(1, 1, 1, StatesWithInboxes.LEVEL, 0, 5);
-        NodeRef node = ((Reply.Up) now.apply(1, up)).node();
+        NodeRef node = ((CommandReply.Up) now.apply(1, up)).node();
         before.apply(1, up);
         now.apply(2, new Command.Keep(node, List.of(node), List.of()));
         before.skip(2);

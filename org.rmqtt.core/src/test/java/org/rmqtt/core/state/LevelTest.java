@@ -8,7 +8,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.core.state.Reply.Reason;
+import org.rmqtt.core.state.CommandReply.Reason;
 
 /** Releases that know different levels, in one cluster. */
 class LevelTest {
@@ -17,7 +17,7 @@ class LevelTest {
     private final BrokerState state = new BrokerState(NOBODY, 2);
     private long index;
 
-    private Reply apply(Command command) {
+    private CommandReply apply(Command command) {
         return state.apply(++index, 1000, command);
     }
 
@@ -28,26 +28,26 @@ class LevelTest {
     @Test
     void theLevelIsRaisedWhenTheLastNodeHasItsUpdate() {
         apply(up(1, 2));
-        Reply.Up old = (Reply.Up) apply(up(2, 1));
+        CommandReply.Up old = (CommandReply.Up) apply(up(2, 1));
         assertThat(state.nextLevel()).isZero();
-        assertThat(apply(new Command.SetLevel(2))).isEqualTo(new Reply.Refused(Reason.LEVEL_NOT_SUPPORTED));
+        assertThat(apply(new Command.SetLevel(2))).isEqualTo(new CommandReply.Refused(Reason.LEVEL_NOT_SUPPORTED));
         apply(new Command.NodeLeft(old.node(), false, 1000));
         apply(up(2, 2));
         assertThat(state.nextLevel()).isEqualTo(2);
-        assertThat(apply(new Command.SetLevel(2))).isInstanceOf(Reply.Accepted.class);
-        assertThat(apply(new Command.SetLevel(2))).as("again").isInstanceOf(Reply.Accepted.class);
-        assertThat(apply(new Command.SetLevel(1))).isEqualTo(new Reply.Refused(Reason.NOT_APPLICABLE));
+        assertThat(apply(new Command.SetLevel(2))).isInstanceOf(CommandReply.Accepted.class);
+        assertThat(apply(new Command.SetLevel(2))).as("again").isInstanceOf(CommandReply.Accepted.class);
+        assertThat(apply(new Command.SetLevel(1))).isEqualTo(new CommandReply.Refused(Reason.NOT_APPLICABLE));
         assertThat(state.level()).isEqualTo(2);
-        assertThat(apply(up(3, 1))).isEqualTo(new Reply.Refused(Reason.LEVEL_NOT_SUPPORTED));
+        assertThat(apply(up(3, 1))).isEqualTo(new CommandReply.Refused(Reason.LEVEL_NOT_SUPPORTED));
     }
 
     @Test
     void rulesFollowTheLevelOfTheStateAndNotTheRelease() {
         Command.NodeUp ahead = new Command.NodeUp(1, 1, 1, 2, 1000 + BrokerState.MAX_AHEAD_MILLIS + 1);
-        assertThat(apply(ahead)).isInstanceOf(Reply.Up.class);
+        assertThat(apply(ahead)).isInstanceOf(CommandReply.Up.class);
         apply(new Command.SetLevel(2));
-        assertThat(apply(ahead)).isEqualTo(new Reply.Refused(Reason.CLOCK_AHEAD));
-        assertThat(state.apply(++index, ahead)).as("a log of one clock").isInstanceOf(Reply.Up.class);
+        assertThat(apply(ahead)).isEqualTo(new CommandReply.Refused(Reason.CLOCK_AHEAD));
+        assertThat(state.apply(++index, ahead)).as("a log of one clock").isInstanceOf(CommandReply.Up.class);
     }
 
     @Test
@@ -81,7 +81,7 @@ class LevelTest {
                 new Command.SetLevel(2),
                 new Command.NodeDown(first, ahead));
         for (Command command : commands) {
-            Reply reply = apply(command);
+            CommandReply reply = apply(command);
             assertThat(old.apply(index, 1000, command)).isEqualTo(reply);
             assertThat(old.digest()).isEqualTo(state.digest());
         }

@@ -1,0 +1,49 @@
+package org.rmqtt.core.client;
+
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.session.LoopContext;
+
+/** Disconnects all clients of a loop. */
+public final class LoopDisconnector {
+    private static final long FINISH_NANOS = 300_000_000;
+    private static final long POLL_MILLIS = 2;
+
+    private LoopDisconnector() {}
+
+    /**
+     * Disconnects everybody with a reason; sessions that outlive their connection stay. Any thread.
+     *
+     * @param done called on the loop when every client has been told
+     */
+    public static void closeAll(LoopConnections connections, ReasonCode reason, Runnable done) {
+        connections.context().loop().execute(() -> {
+            for (ClientConnection connection : connections.all()) {
+                connection.disconnect(reason, "the broker is shutting down");
+            }
+            connections.context().loop().execute(done);
+        });
+    }
+
+    /**
+     * Lets everybody {@linkplain ClientConnection#finish finish}. Any thread.
+     *
+     * @param done called on the loop when that is done, or has taken too long
+     */
+    public static void finishAll(LoopConnections connections, Runnable done) {
+        LoopContext context = connections.context();
+        context.loop().execute(() -> finish(connections.all(), context.loop(), System.nanoTime() + FINISH_NANOS, done));
+    }
+
+    private static void finish(List<ClientConnection> some, SessionLoop loop, long deadline, Runnable done) {
+        List<ClientConnection> busy =
+                some.stream().filter(each -> each.isOpen() && !each.finish()).toList();
+        if (busy.isEmpty() || System.nanoTime() - deadline > 0) {
+            done.run();
+        } else {
+            loop.schedule(() -> finish(busy, loop, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package org.rmqtt.core.cluster;
+
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.cluster.handover.Handovers;
+import org.rmqtt.core.cluster.handover.InboxMover;
+import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.peer.PeerItems;
+import org.rmqtt.core.peer.RetainedCopies;
+import org.rmqtt.wire.BarrierProto;
+import org.rmqtt.wire.ContentsProto;
+import org.rmqtt.wire.CopiesProto;
+import org.rmqtt.wire.FollowProto;
+import org.rmqtt.wire.HeartbeatProto;
+import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.SessionPartProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes what other nodes tell to those whom it concerns. */
+record PeerDispatcher(
+        Handovers handovers,
+        InboxMover inboxes,
+        RetainedSync retained,
+        RetainedCopies retainedCopies,
+        Liveness liveness,
+        StateReplica replica,
+        Counters counters)
+        implements PeerItems {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerDispatcher.class);
+
+    @Override
+    public void onBarrier(long fromNode, int lane, BarrierProto barrier, LoopDelivery delivery) {
+        handovers.onBarrier(fromNode, lane, barrier, delivery);
+    }
+
+    @Override
+    public void onMatchedAgain(long index, LoopDelivery delivery) {
+        handovers.onMatchedAgain(index, delivery);
+    }
+
+    @Override
+    public void onSession(long fromNode, SessionPartProto part, LoopDelivery delivery) {
+        handovers.onSession(part, delivery);
+    }
+
+    @Override
+    public void onRetained(RetainedProto change, long index, LoopDelivery delivery) {
+        retainedCopies.merge(change, message -> {
+            if (index > 0) {
+                delivery.deliverRetained(message, index);
+            }
+        });
+    }
+
+    @Override
+    public void onCopies(CopiesProto copies) {
+        inboxes.onCopies(copies);
+    }
+
+    @Override
+    public void onContents(long fromNode, ContentsProto contents, LoopDelivery delivery) {
+        inboxes.onContents(fromNode, contents, delivery);
+    }
+
+    @Override
+    public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
+        inboxes.following().take(follow, index, message, delivery);
+    }
+
+    @Override
+    public void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied) {
+        liveness.onHeartbeat(fromNode, heartbeat);
+        retained.compare(fromNode, heartbeat.getRetainedDigest(), heartbeat.getRetainedSettled());
+        if (replica.contradicts(heartbeat.getDigestIndex(), heartbeat.getDigest())) {
+            counters.add(Counter.STATE_MISMATCH);
+            LOG.error(
+                    "the state of this node and of node {} differ at index {}: one of them has a fault; restart the one"
+                            + " that differs from the majority with an empty storage.dir",
+                    fromNode,
+                    heartbeat.getDigestIndex());
+        }
+    }
+}

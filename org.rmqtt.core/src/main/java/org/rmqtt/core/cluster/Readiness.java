@@ -1,0 +1,52 @@
+package org.rmqtt.core.cluster;
+
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says when this node is what it is to be in the cluster: a member that has caught up and has the retained messages. Until
+ * then clients would miss some, and whoever stops another node might take the last copies away.
+ */
+final class Readiness {
+    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+    private static final long POLL_MILLIS = 50;
+
+    private final Cluster cluster;
+    private volatile Supplier<String> plugIn = () -> "";
+
+    Readiness(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
+    void explainedBy(Supplier<String> text) {
+        plugIn = text;
+    }
+
+    /** The node has a place in the cluster. Runs on the cluster's thread, again and again until it is complete. */
+    void await(CommandLog log, NodeRef ref) {
+        if (cluster.member() != ref) {
+            return;
+        }
+        if (cluster.retainedSync.isWhole()) {
+            LOG.info("node {} is a member of the cluster, incarnation {}", ref.id(), ref.incarnation());
+            log.inUse();
+        } else {
+            cluster.thread.schedule(() -> await(log, ref), POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** What is missing, as far as the log does not say it itself, or an empty text; any thread. */
+    String trouble() {
+        if (cluster.log() == null) {
+            return plugIn.get();
+        }
+        return cluster.member() == null || cluster.retainedSync.wasWhole()
+                ? ""
+                : "retained messages are still being copied from other nodes";
+    }
+}

@@ -1,0 +1,2 @@
+/** This node's place in a cluster: joining and leaving, heartbeats, finding dead nodes, equal retained messages. */
+package org.rmqtt.core.cluster;

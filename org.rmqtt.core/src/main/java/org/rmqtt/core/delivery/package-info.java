@@ -1,0 +1,2 @@
+/** The way of a message from the loop of its publisher to the loops and nodes of its subscribers; delayed messages too. */
+package org.rmqtt.core.delivery;

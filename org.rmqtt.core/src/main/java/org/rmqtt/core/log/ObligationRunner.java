@@ -1,0 +1,176 @@
+package org.rmqtt.core.log;
+
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.Obligation;
+import org.rmqtt.core.state.StateObserver;
+
+/**
+ * Carries out the obligations of this node when they are due: publishes wills, lets sessions expire. A will is reported as
+ * done when everybody who is to have it has it, so that a crash before repeats it rather than losing it, and so that a
+ * client which waits for that ({@link OpenWills}) publishes nothing that overtakes it. What the log does not take is
+ * reported again. Told by the applier; works on the loops of the clients.
+ */
+public final class ObligationRunner implements StateObserver {
+    /** Delays are cut into pieces of at most this length, so that an interval of 136 years is no problem. */
+    private static final long LONGEST_WAIT_MILLIS = TimeUnit.DAYS.toMillis(1);
+
+    private static final long RETRY_MILLIS = 2000;
+
+    private final long ownNode;
+    private final OpenWills wills;
+    private final Map<Long, Obligation> open = new ConcurrentHashMap<>();
+
+    /** The numbers of the wills that are published and not settled: a will may become due anew meanwhile. */
+    private final Set<Long> published = ConcurrentHashMap.newKeySet();
+
+    /** Whether nothing begins for now, however due it is. */
+    private volatile boolean held;
+
+    private LogSwitch log;
+    private Function<String, WillPublisher> publishers;
+
+    /** Works for a node; idle until {@link #start}. */
+    public ObligationRunner(long ownNode, OpenWills wills) {
+        this.ownNode = ownNode;
+        this.wills = wills;
+    }
+
+    /**
+     * Begins to work; on any thread, once, before the first command of a client.
+     *
+     * @param newPublishers who publishes the wills of a client; asked by the applier, before anything becomes of the session
+     */
+    public void start(LogSwitch commandLog, Function<String, WillPublisher> newPublishers) {
+        log = commandLog;
+        publishers = newPublishers;
+    }
+
+    /**
+     * Another state takes the place of the one before.
+     *
+     * @param obligations all obligations of the new state
+     * @param leftBehind wills of the old state that nobody else is going to publish
+     */
+    public void reset(Collection<Obligation> obligations, Collection<Obligation> leftBehind) {
+        open.clear();
+        Set<Long> stay = new HashSet<>();
+        leftBehind.forEach(will -> stay.add(will.number()));
+        published.retainAll(stay);
+        leftBehind.forEach(will -> publishSoon(will, publishers.apply(will.clientId())));
+        wills.reset(obligations.stream().filter(Obligation::isWill).toList());
+        long now = System.currentTimeMillis();
+        obligations.forEach(obligation -> obliged(obligation, now));
+    }
+
+    /** Begins nothing until {@link #release}: who is to get a will may not be there yet. Any thread. */
+    public void hold() {
+        held = true;
+    }
+
+    /** Begins what is due, in the order in which it was owed; any thread. */
+    public void release() {
+        if (held) {
+            held = false;
+            long now = System.currentTimeMillis();
+            open.values().stream()
+                    .sorted(Comparator.comparingLong(Obligation::id))
+                    .forEach(obligation -> begin(obligation, now));
+        }
+    }
+
+    @Override
+    public void obliged(Obligation obligation, long timeMillis) {
+        if (obligation.isWill()) {
+            wills.add(obligation);
+        }
+        if (obligation.nodeId() != ownNode) {
+            open.remove(obligation.id());
+            return;
+        }
+        open.put(obligation.id(), obligation);
+        if (!held) {
+            begin(obligation, timeMillis);
+        }
+    }
+
+    private void begin(Obligation obligation, long timeMillis) {
+        WillPublisher publisher = publishers.apply(obligation.clientId());
+        if (obligation.isWill() && obligation.dueMillis() <= timeMillis) {
+            publishSoon(obligation, publisher);
+        } else {
+            publisher.loop().execute(() -> await(obligation, publisher));
+        }
+    }
+
+    @Override
+    public void settled(Obligation obligation) {
+        open.remove(obligation.id());
+        if (obligation.isWill()) {
+            published.remove(obligation.number());
+            wills.remove(obligation);
+        }
+    }
+
+    private void await(Obligation obligation, WillPublisher publisher) {
+        if (!obligation.equals(open.get(obligation.id()))) {
+            return;
+        }
+        long wait = obligation.dueMillis() - System.currentTimeMillis();
+        if (wait > 0) {
+            publisher
+                    .loop()
+                    .schedule(
+                            () -> await(obligation, publisher),
+                            Math.min(wait, LONGEST_WAIT_MILLIS),
+                            TimeUnit.MILLISECONDS);
+        } else if (obligation.isWill()) {
+            publish(obligation, publisher);
+        } else {
+            submit(
+                    new Command.Expired(
+                            log.node(), obligation.clientId(), obligation.epoch(), System.currentTimeMillis()),
+                    publisher.loop(),
+                    () -> await(obligation, publisher));
+        }
+    }
+
+    /** No claim discards a will that is due; but a DISCONNECT that has come does, even if nobody has read that yet. */
+    private void publishSoon(Obligation will, WillPublisher publisher) {
+        SessionLoop loop = publisher.loop();
+        loop.execute(() -> loop.afterInput(() -> publish(will, publisher)));
+    }
+
+    private void publish(Obligation will, WillPublisher publisher) {
+        if (published.add(will.number())) {
+            publisher.publish(will, () -> report(will, publisher));
+        }
+    }
+
+    private void report(Obligation will, WillPublisher publisher) {
+        // the same id means something else in another log
+        Obligation now = open.get(will.id());
+        if (now != null && now.number() == will.number()) {
+            submit(new Command.Done(log.node(), will.id()), publisher.loop(), () -> report(will, publisher));
+        } else {
+            published.remove(will.number());
+        }
+    }
+
+    private void submit(Command command, SessionLoop loop, Runnable again) {
+        log.submit(command, reply -> {
+            if (reply instanceof CommandReply.Refused) {
+                loop.schedule(again, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+}

@@ -1,0 +1,2 @@
+/** The counters and histograms of the broker. */
+package org.rmqtt.core.metrics;

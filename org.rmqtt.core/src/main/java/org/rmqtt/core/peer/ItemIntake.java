@@ -1,0 +1,176 @@
+package org.rmqtt.core.peer;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.delivery.Keeping;
+import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.routing.LocalClient;
+import org.rmqtt.core.routing.LocalSubscription;
+import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.routing.SharedGroup;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.AdoptedProto;
+import org.rmqtt.wire.ItemProto;
+import org.rmqtt.wire.PickProto;
+import org.rmqtt.wire.SettledProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Takes in the items that other nodes send to one loop. Confined to the loop. */
+final class ItemIntake {
+    private static final Logger LOG = LoggerFactory.getLogger(ItemIntake.class);
+    private static final int MAX_HOPS = 4;
+
+    private final LaneSet lanes;
+    private final Rerouting rerouting;
+    private final PeerHub hub;
+    private final Counters.Page counters;
+    private final BriefReader briefs = new BriefReader();
+
+    ItemIntake(LaneSet lanes, Rerouting rerouting, PeerHub hub, Counters.Page counters) {
+        this.lanes = lanes;
+        this.rerouting = rerouting;
+        this.hub = hub;
+        this.counters = counters;
+    }
+
+    /** Begins to take items of a frame. */
+    void open() {
+        briefs.open();
+    }
+
+    /**
+     * Takes the next item of a frame.
+     *
+     * @param isNew whether it has not been taken before
+     * @param acceptance told of what is done later than this returns
+     * @return a bit for each other loop that has something to do with it
+     */
+    long take(long node, int lane, Frame frame, int item, boolean isNew, InLane.Acceptance acceptance) {
+        try {
+            Message message = briefs.read(frame, item);
+            if (!isNew) {
+                return 0;
+            }
+            if (message != null) {
+                acceptance.took(message);
+                if (message.origin().kind() == Origin.Kind.LASTWILL
+                        && hub.wills().isRepeated(message.number(), node)) {
+                    return deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, frame.index(item), acceptance);
+                }
+                lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
+                return lanes.delivery().lastLoops();
+            }
+            ItemProto proto = ItemProto.parser().parseFrom(frame.bytes, frame.offset(item), frame.length(item));
+            return take(node, lane, proto, acceptance);
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            counters.add(Counter.PEER_BAD_ITEM);
+            LOG.error("an item of lane {} of node {} cannot be read: {}", lane, node, e.getMessage());
+            return 0;
+        }
+    }
+
+    private long take(long node, int lane, ItemProto item, InLane.Acceptance acceptance)
+            throws InvalidProtocolBufferException {
+        switch (item.getKindCase()) {
+            case ADOPTED -> {
+                AdoptedProto adopted = item.getAdopted();
+                Message message = WireMessages.decode(adopted.getMessage());
+                long goneAt = adopted.getAdoptedAt();
+                if (goneAt == 0) {
+                    goneAt = hub.hasTaken(message.number()) ? LocalClient.WHOEVER_CAME_LATER : LocalClient.WHOEVER;
+                    // else only what this node has adopted gets it; a session that comes later may bring it, too
+                    acceptance.took(message);
+                }
+                return deliverOwed(message, goneAt, adopted.getRoutedAt(), acceptance);
+            }
+            case PICK -> {
+                return takePick(node, lane, item.getPick(), item.getIndex(), acceptance);
+            }
+            case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
+            case SESSION -> hub.items().onSession(node, item.getSession(), lanes.delivery());
+            case RETAINED -> hub.items().onRetained(item.getRetained(), item.getIndex(), lanes.delivery());
+            case SETTLED -> settled(item.getSettled());
+            case COPIES -> {
+                hub.items().onCopies(item.getCopies());
+                acceptance.open();
+                lanes.delivery().keeping().journal().whenKept(acceptance::settle);
+            }
+            case CONTENTS -> hub.items().onContents(node, item.getContents(), lanes.delivery());
+            case FOLLOW -> {
+                Message message =
+                        WireMessages.decode(item.getFollow().getEntry().getMessage());
+                lanes.delivery().keeping().aside(message, acceptance::open, acceptance::settle, () -> hub.items()
+                        .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
+            }
+            default -> LOG.warn("node {} sent an item of a kind that is not known here", node);
+        }
+        return 0;
+    }
+
+    private long deliverOwed(Message message, long goneAt, long routedAt, InLane.Acceptance acceptance) {
+        LoopDelivery delivery = lanes.delivery();
+        delivery.openInbox();
+        delivery.keeping().begin(message, acceptance::open, acceptance::settle);
+        delivery.deliverOwed(message, goneAt, routedAt);
+        delivery.keeping().end();
+        return delivery.lastLoops();
+    }
+
+    private long takePick(long node, int lane, PickProto pick, long index, InLane.Acceptance acceptance)
+            throws InvalidProtocolBufferException {
+        Message message = WireMessages.decode(pick.getMessage());
+        SharedGroup.Member member = hub.member(pick.getClientId(), pick.getFilter());
+        if (pick.getKept() == 0 && message.qos() != QoS.AT_MOST_ONCE && hasMoved(member, index)) {
+            // the sender hears of that before this counts as accepted, and lets the message follow
+            return 0;
+        }
+        LocalSubscription chosen = member == null ? null : member.local();
+        boolean isRepeated = chosen != null && !lanes.isFirst(message, pick.getFilter());
+        if (chosen != null && !isRepeated) {
+            LocalClient client = chosen.client();
+            Share share = new Share(chosen.share().filter(), node, lane, pick.getKept());
+            lanes.delivery().openInbox();
+            Keeping keeping = lanes.delivery().keeping();
+            keeping.begin(message, acceptance::open, acceptance::settle);
+            lanes.delivery().after(client.loop(), message, () -> client.deliverShared(message, chosen, share));
+            keeping.end();
+            return 1L << client.loop().index() & ~(1L << lanes.loop().index());
+        }
+        if (!isRepeated && pick.getHops() < MAX_HOPS) {
+            Ticket ticket = Ticket.relayed();
+            ticket.add();
+            acceptance.open();
+            rerouting.giveAgain(message, pick, ticket, pick.getHops() + 1);
+            ticket.whenDone(acceptance::settle);
+            ticket.settle();
+        } else if (!isRepeated) {
+            counters.add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
+        }
+        if (pick.getKept() != 0) {
+            lanes.settled(new Share(null, node, lane, pick.getKept()));
+        }
+        return 0;
+    }
+
+    /** Whether a member's session has copies, and has left this node since it was picked at an index. */
+    private static boolean hasMoved(SharedGroup.Member member, long index) {
+        InboxPlace place = member == null ? null : member.client().inbox();
+        return place != null && place.id() <= index && (member.local() == null || place.term() > index);
+    }
+
+    private void settled(SettledProto settled) {
+        if (settled.getLane() >= 0 && settled.getLane() < hub.laneCount()) {
+            SessionLoop keeper = hub.loop(settled.getLane());
+            lanes.delivery().after(keeper, () -> settled.getKeptList()
+                    .forEach(hub.lanes(keeper).kept()::settled));
+        }
+    }
+}

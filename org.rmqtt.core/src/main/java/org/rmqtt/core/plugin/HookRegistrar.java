@@ -1,0 +1,158 @@
+package org.rmqtt.core.plugin;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.ServiceReference;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.plugin.Addressing;
+import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.FilterInterceptor;
+import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.security.Authenticator;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.EnhancedAuthenticator;
+import org.rmqtt.api.security.Gatekeeper;
+
+/** Takes the hooks of plug-ins from the service registry. */
+@Component(
+        // the name under which operators know the component
+        name = "org.rmqtt.core.hook.HookRegistrar",
+        service = {},
+        immediate = true)
+public final class HookRegistrar {
+    private static final long STAND_IN_SECONDS = 10;
+
+    private final Hooks hooks;
+    private final Bundle framework;
+
+    /** Registers into the hooks of the running broker. */
+    @Activate
+    public HookRegistrar(@Reference HooksHolder holder, BundleContext context) {
+        framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
+        hooks = holder.hooks();
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAuthenticator(ServiceReference<Authenticator> reference, Authenticator service) {
+        hooks.authenticators().add(reference, service);
+        hooks.accessChanged();
+    }
+
+    void updatedAuthenticator(ServiceReference<Authenticator> reference) {
+        hooks.authenticators().changed();
+        hooks.accessChanged();
+    }
+
+    void removeAuthenticator(ServiceReference<Authenticator> reference) {
+        remove(hooks.authenticators(), reference, StandIn::new);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAuthorizer(ServiceReference<Authorizer> reference, Authorizer service) {
+        hooks.authorizers().add(reference, service);
+        hooks.accessChanged();
+    }
+
+    void updatedAuthorizer(ServiceReference<Authorizer> reference) {
+        hooks.authorizers().changed();
+        hooks.accessChanged();
+    }
+
+    void removeAuthorizer(ServiceReference<Authorizer> reference) {
+        remove(hooks.authorizers(), reference, StandIn::new);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addGatekeeper(ServiceReference<Gatekeeper> reference, Gatekeeper service) {
+        hooks.gatekeepers().add(reference, service);
+    }
+
+    void removeGatekeeper(ServiceReference<Gatekeeper> reference) {
+        remove(hooks.gatekeepers(), reference, StandIn::new);
+    }
+
+    /** Neither an update nor the end of the broker opens a door for a moment. */
+    private <T> void remove(
+            Ranked<T> services, ServiceReference<T> reference, Function<CompletionStage<Void>, T> standIn) {
+        Runnable removal = () -> {
+            services.remove(reference);
+            hooks.accessChanged();
+        };
+        if (!Boolean.TRUE.equals(reference.getProperty(AccessControl.GUARDS))) {
+            removal.run();
+            return;
+        }
+        services.standIn(reference, standIn);
+        if (framework.getState() != Bundle.STOPPING) {
+            CompletableFuture.delayedExecutor(STAND_IN_SECONDS, TimeUnit.SECONDS, Runnable::run)
+                    .execute(removal);
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addPublishInterceptor(ServiceReference<PublishInterceptor> reference, PublishInterceptor service) {
+        hooks.publishInterceptors().add(reference, service);
+    }
+
+    void updatedPublishInterceptor(ServiceReference<PublishInterceptor> reference) {
+        hooks.publishInterceptors().changed();
+    }
+
+    void removePublishInterceptor(ServiceReference<PublishInterceptor> reference) {
+        hooks.publishInterceptors().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addFilterInterceptor(ServiceReference<FilterInterceptor> reference, FilterInterceptor service) {
+        hooks.filterInterceptors().add(reference, service);
+    }
+
+    void updatedFilterInterceptor(ServiceReference<FilterInterceptor> reference) {
+        hooks.filterInterceptors().changed();
+    }
+
+    void removeFilterInterceptor(ServiceReference<FilterInterceptor> reference) {
+        hooks.filterInterceptors().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addEnhancedAuthenticator(ServiceReference<EnhancedAuthenticator> reference, EnhancedAuthenticator service) {
+        if (reference.getProperty(EnhancedAuthenticator.METHOD) instanceof String method) {
+            hooks.putEnhanced(method, service);
+        }
+    }
+
+    void removeEnhancedAuthenticator(ServiceReference<EnhancedAuthenticator> reference, EnhancedAuthenticator service) {
+        if (reference.getProperty(EnhancedAuthenticator.METHOD) instanceof String method) {
+            hooks.removeEnhanced(method, service);
+        }
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAddressing(ServiceReference<Addressing> reference, Addressing service) {
+        hooks.addressings().add(reference, service);
+    }
+
+    void removeAddressing(ServiceReference<Addressing> reference) {
+        hooks.addressings().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addAutoSubscriber(ServiceReference<AutoSubscriber> reference, AutoSubscriber service) {
+        hooks.autoSubscribers().add(reference, service);
+    }
+
+    void removeAutoSubscriber(ServiceReference<AutoSubscriber> reference) {
+        hooks.autoSubscribers().remove(reference);
+    }
+}

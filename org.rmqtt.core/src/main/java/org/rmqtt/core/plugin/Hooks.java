@@ -1,0 +1,184 @@
+package org.rmqtt.core.plugin;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.plugin.Addressing;
+import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.FilterInterceptor;
+import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.security.Authenticator;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.EnhancedAuthenticator;
+import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.topic.DirectTopics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** What plug-ins have hung into the broker. Reading costs one volatile read; any thread. */
+public final class Hooks {
+    private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
+
+    private final Counters counters;
+    private final Ranked<Authenticator> authenticators = new Ranked<>();
+    private final Ranked<Authorizer> authorizers = new Ranked<>();
+    private final Ranked<Gatekeeper> gatekeepers = new Ranked<>();
+    private final Ranked<PublishInterceptor> publishInterceptors = new Ranked<>();
+    private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
+    private final Ranked<Addressing> addressings = new Ranked<>();
+    private final Ranked<AutoSubscriber> autoSubscribers = new Ranked<>();
+    private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
+    private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
+
+    private volatile Runnable onAccessChanged = () -> {};
+
+    /** No hooks yet. */
+    public Hooks(Counters counters) {
+        this.counters = counters;
+    }
+
+    /** The authenticators. */
+    public Ranked<Authenticator> authenticators() {
+        return authenticators;
+    }
+
+    /** The authorisers. */
+    public Ranked<Authorizer> authorizers() {
+        return authorizers;
+    }
+
+    /** The gatekeepers. */
+    public Ranked<Gatekeeper> gatekeepers() {
+        return gatekeepers;
+    }
+
+    /** Sets who is told, on any thread, that authenticators or authorisers may have changed. */
+    public void whenAccessChanges(Runnable task) {
+        onAccessChanged = task;
+    }
+
+    void accessChanged() {
+        onAccessChanged.run();
+    }
+
+    /** Nothing stands in for the services of a bundle any more. */
+    public void dismiss(String bundle) {
+        if (gatekeepers.dismiss(bundle) | authenticators.dismiss(bundle) | authorizers.dismiss(bundle)) {
+            accessChanged();
+        }
+    }
+
+    /** The publish interceptors. */
+    public Ranked<PublishInterceptor> publishInterceptors() {
+        return publishInterceptors;
+    }
+
+    /** The filter interceptors. */
+    public Ranked<FilterInterceptor> filterInterceptors() {
+        return filterInterceptors;
+    }
+
+    /** Those who say which topics name a receiver. */
+    public Ranked<Addressing> addressings() {
+        return addressings;
+    }
+
+    /** Those who subscribe clients when they connect. */
+    public Ranked<AutoSubscriber> autoSubscribers() {
+        return autoSubscribers;
+    }
+
+    /** What a plug-in answers; something else if it throws or has no answer. */
+    public <T, R> R ask(Ranked.Named<T> plugin, Function<T, R> question, R otherwise) {
+        try {
+            R answer = question.apply(plugin.service());
+            return answer == null ? otherwise : answer;
+        } catch (RuntimeException | LinkageError e) {
+            failed(plugin.name(), e);
+            return otherwise;
+        }
+    }
+
+    /** Whether any interceptor wants to see the messages of a topic. */
+    public boolean intercepts(String topic) {
+        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
+            if (ask(each, interceptor -> interceptor.concerns(topic), true)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** See {@link PublishInterceptor#topicOf}. */
+    public String topicOf(ClientInfo client, String topic) {
+        String current = topic;
+        for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
+            String before = current;
+            current = ask(each, interceptor -> interceptor.topicOf(client, before), before);
+        }
+        return current;
+    }
+
+    /** A message as it is routed: for one client if its topic names one. */
+    public Message addressed(Message message) {
+        for (Ranked.Named<Addressing> each : addressings.all()) {
+            Message direct = ask(
+                    each,
+                    addressing -> {
+                        Addressing.Address to = addressing.of(message.topic());
+                        return to == null ? null : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+                    },
+                    null);
+            if (direct != null) {
+                return direct;
+            }
+        }
+        return message;
+    }
+
+    /** Hangs an object in as each kind of hook that it is, where there is no framework; whether it is any. */
+    public boolean append(Object plugin) {
+        return append(plugin, Gatekeeper.class, gatekeepers)
+                | append(plugin, Authenticator.class, authenticators)
+                | append(plugin, Authorizer.class, authorizers)
+                | append(plugin, PublishInterceptor.class, publishInterceptors)
+                | append(plugin, FilterInterceptor.class, filterInterceptors)
+                | append(plugin, Addressing.class, addressings)
+                | append(plugin, AutoSubscriber.class, autoSubscribers);
+    }
+
+    private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {
+        if (kind.isInstance(plugin)) {
+            services.append(kind.cast(plugin));
+        }
+        return kind.isInstance(plugin);
+    }
+
+    /** The enhanced authenticator of a method, or null. */
+    public EnhancedAuthenticator enhanced(String method) {
+        return methods.get(method);
+    }
+
+    void putEnhanced(String method, EnhancedAuthenticator authenticator) {
+        methods.put(method, authenticator);
+    }
+
+    void removeEnhanced(String method, EnhancedAuthenticator authenticator) {
+        methods.remove(method, authenticator);
+    }
+
+    /** A plug-in has thrown: it is counted, and logged at most once in ten seconds for each plug-in. */
+    public void failed(String plugin, Throwable failure) {
+        counters.add(Counter.PLUGIN_FAILURE);
+        long now = System.nanoTime();
+        Long last = lastLogged.get(plugin);
+        if (last == null || now - last > 10_000_000_000L) {
+            lastLogged.put(plugin, now);
+            LOG.error("plug-in {} failed; it is skipped this time", plugin, failure);
+        }
+    }
+}

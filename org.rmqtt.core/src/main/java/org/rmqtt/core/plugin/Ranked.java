@@ -1,0 +1,111 @@
+package org.rmqtt.core.plugin;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.osgi.framework.ServiceReference;
+
+/**
+ * The services of one kind, the highest ranking first, as an array that readers take without waiting. Services may come and
+ * go at any time; a reader goes on with the array that it has.
+ *
+ * @param <T> the kind of service
+ */
+public final class Ranked<T> {
+    private final List<Entry<T>> entries = new ArrayList<>();
+    private volatile Named<T>[] current = newArray(0);
+
+    private volatile int version;
+
+    /** A service; or, with {@code over}, what stands in for one until that is complete. */
+    private record Entry<T>(ServiceReference<T> reference, Named<T> service, CompletableFuture<Void> over) {}
+
+    /**
+     * A service with a name for log lines.
+     *
+     * @param name the bundle that offers it
+     * @param service the service
+     */
+    public record Named<T>(String name, T service) {}
+
+    /** The services of now; not to be changed. */
+    public Named<T>[] all() {
+        return current;
+    }
+
+    /** Whether there is no service. */
+    public boolean isEmpty() {
+        return current.length == 0;
+    }
+
+    /** Another number whenever services have come, gone or changed; the same while one is stood in for. */
+    public int version() {
+        return version;
+    }
+
+    synchronized void add(ServiceReference<T> reference, T service) {
+        String name = reference.getBundle().getSymbolicName();
+        entries.add(new Entry<>(reference, new Named<>(name, service), null));
+        if (!dismiss(name)) {
+            changed();
+        }
+    }
+
+    /** Adds a service behind the others, where there is no framework that ranks them. */
+    synchronized void append(T service) {
+        entries.add(new Entry<>(null, new Named<>(service.getClass().getName(), service), null));
+        publish();
+        version++;
+    }
+
+    synchronized void remove(ServiceReference<T> reference) {
+        removeIf(entry -> entry.reference().equals(reference));
+    }
+
+    /** Puts something in the place of a service that goes, which is told when its time is over. */
+    synchronized void standIn(ServiceReference<T> reference, Function<CompletionStage<Void>, T> maker) {
+        CompletableFuture<Void> over = new CompletableFuture<>();
+        entries.replaceAll(entry -> entry.reference().equals(reference)
+                ? new Entry<>(reference, new Named<>(entry.service().name(), maker.apply(over)), over)
+                : entry);
+        publish();
+    }
+
+    /** Removes what stands in for the services of a bundle; whether there was any. */
+    synchronized boolean dismiss(String name) {
+        return removeIf(entry -> entry.over() != null && entry.service().name().equals(name));
+    }
+
+    private boolean removeIf(Predicate<Entry<T>> which) {
+        List<Entry<T>> gone = entries.stream().filter(which).toList();
+        if (entries.removeIf(which)) {
+            changed();
+        }
+        gone.stream().filter(entry -> entry.over() != null).forEach(entry -> entry.over()
+                .complete(null));
+        return !gone.isEmpty();
+    }
+
+    synchronized void changed() {
+        entries.sort(Comparator.comparing(Entry<T>::reference).reversed());
+        publish();
+        version++;
+    }
+
+    private void publish() {
+        Named<T>[] array = newArray(entries.size());
+        for (int i = 0; i < array.length; i++) {
+            array[i] = entries.get(i).service();
+        }
+        current = array;
+    }
+
+    @SuppressWarnings({"unchecked", "rawtypes"})
+    private static <T> Named<T>[] newArray(int size) {
+        return (Named<T>[]) new Named[size];
+    }
+}

@@ -1,0 +1,271 @@
+package org.rmqtt.core.session;
+
+import org.rmqtt.api.event.BrokerEvent;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.EventType;
+import org.rmqtt.core.topic.DirectTopics;
+
+/**
+ * What happens to the clients and sessions of one loop: counted, and told to the listeners that want it. An event that
+ * nobody wants is not made. Confined to the loop.
+ */
+public final class ClientEvents {
+    private final SessionServices services;
+    private final Counters.Page counters;
+
+    ClientEvents(SessionServices services, Counters.Page counters) {
+        this.services = services;
+        this.counters = counters;
+    }
+
+    private boolean wants(EventType type) {
+        return services.events().wants(type);
+    }
+
+    private void emit(EventType type, BrokerEvent event) {
+        services.events().emit(type, event);
+    }
+
+    // ---- CONNECT and the end of a connection
+
+    /** A CONNECT has come. */
+    public void connectReceived(ClientInfo client, Connect connect) {
+        counters.add(Counter.CONNECT);
+        if (wants(EventType.CONNECT_RECEIVED)) {
+            emit(
+                    EventType.CONNECT_RECEIVED,
+                    new BrokerEvent.ConnectReceived(client, handshake(connect), System.currentTimeMillis()));
+        }
+    }
+
+    private static BrokerEvent.Handshake handshake(Connect connect) {
+        return new BrokerEvent.Handshake(
+                connect.cleanStart(),
+                connect.keepAliveSeconds(),
+                connect.properties().userProperties());
+    }
+
+    /** A client has its CONNACK. */
+    public void connected(ClientInfo client, Connect connect, boolean sessionPresent) {
+        counters.add(Counter.CONNECTED);
+        counters.add(sessionPresent ? Counter.SESSION_RESUMED : Counter.SESSION_CREATED);
+        long now = System.currentTimeMillis();
+        if (!sessionPresent && wants(EventType.SESSION_CREATED)) {
+            emit(EventType.SESSION_CREATED, new BrokerEvent.SessionCreated(client, now));
+        }
+        if (wants(EventType.CLIENT_CONNECTED)) {
+            emit(
+                    EventType.CLIENT_CONNECTED,
+                    new BrokerEvent.ClientConnected(client, handshake(connect), sessionPresent, now));
+        }
+    }
+
+    /** A CONNECT is refused. */
+    public void refused(ClientInfo client, Connect connect, ReasonCode reason, String detail) {
+        if (wants(EventType.CONNECT_REFUSED)) {
+            emit(
+                    EventType.CONNECT_REFUSED,
+                    new BrokerEvent.ConnectRefused(
+                            client, handshake(connect), reason, detail, System.currentTimeMillis()));
+        }
+    }
+
+    /** A connection that was accepted has ended. */
+    public void disconnected(ClientInfo client, ReasonCode reason, String detail) {
+        counters.add(Counter.DISCONNECTED);
+        if (wants(EventType.CLIENT_DISCONNECTED)) {
+            emit(
+                    EventType.CLIENT_DISCONNECTED,
+                    new BrokerEvent.ClientDisconnected(client, reason, detail, System.currentTimeMillis()));
+        }
+    }
+
+    void terminated(Session session, String why) {
+        counters.add(Counter.SESSION_TERMINATED);
+        if (wants(EventType.SESSION_TERMINATED)) {
+            emit(
+                    EventType.SESSION_TERMINATED,
+                    new BrokerEvent.SessionTerminated(
+                            session.clientId(), session.client(), why, System.currentTimeMillis()));
+        }
+    }
+
+    // ---- SUBSCRIBE and UNSUBSCRIBE
+
+    /** A SUBSCRIBE has come. */
+    public void subscribeReceived(ClientInfo client, Subscribe packet) {
+        counters.add(Counter.SUBSCRIBE);
+        if (wants(EventType.SUBSCRIBE_RECEIVED)) {
+            long now = System.currentTimeMillis();
+            packet.entries()
+                    .forEach(entry -> emit(
+                            EventType.SUBSCRIBE_RECEIVED,
+                            new BrokerEvent.SubscribeReceived(client, entry.filter(), entry.options(), now)));
+        }
+    }
+
+    /** A client has a subscription. */
+    public void subscribed(ClientInfo client, String filter, SubscriptionOptions options) {
+        counters.add(Counter.SESSION_SUBSCRIBED);
+        if (wants(EventType.SESSION_SUBSCRIBED)) {
+            emit(
+                    EventType.SESSION_SUBSCRIBED,
+                    new BrokerEvent.SessionSubscribed(client, filter, options, System.currentTimeMillis()));
+        }
+    }
+
+    /** An UNSUBSCRIBE has come. */
+    public void unsubscribeReceived(ClientInfo client, Iterable<String> filters) {
+        counters.add(Counter.UNSUBSCRIBE);
+        if (wants(EventType.UNSUBSCRIBE_RECEIVED)) {
+            long now = System.currentTimeMillis();
+            filters.forEach(filter ->
+                    emit(EventType.UNSUBSCRIBE_RECEIVED, new BrokerEvent.UnsubscribeReceived(client, filter, now)));
+        }
+    }
+
+    /** A client has a subscription no more. */
+    public void unsubscribed(ClientInfo client, String filter) {
+        counters.add(Counter.SESSION_UNSUBSCRIBED);
+        if (wants(EventType.SESSION_UNSUBSCRIBED)) {
+            emit(
+                    EventType.SESSION_UNSUBSCRIBED,
+                    new BrokerEvent.SessionUnsubscribed(client, filter, System.currentTimeMillis()));
+        }
+    }
+
+    /** A request of a client is refused. */
+    public void denied(ClientInfo client, Authorizer.Action action, String topic, String reason) {
+        if (wants(EventType.ACCESS_DENIED)) {
+            emit(
+                    EventType.ACCESS_DENIED,
+                    new BrokerEvent.AccessDenied(client, action, topic, reason, System.currentTimeMillis()));
+        }
+    }
+
+    // ---- messages
+
+    private void count(Counter counter, Message message) {
+        counters.add(counter.of(message.origin().kind()));
+    }
+
+    void published(Message message, int packetId, boolean hasSubscribers) {
+        count(Counter.PUBLISHED, message);
+        if (!hasSubscribers) {
+            count(Counter.NOT_SUBSCRIBED, message);
+        }
+        if (wants(EventType.MESSAGE_PUBLISHED)) {
+            emit(
+                    EventType.MESSAGE_PUBLISHED,
+                    new BrokerEvent.MessagePublished(
+                            DirectTopics.shown(message), packetId, hasSubscribers, message.createdMillis()));
+        }
+    }
+
+    void delivered(Session session, Message message, QoS qos, boolean retain, int packetId) {
+        count(Counter.DELIVERED, message);
+        if (wants(EventType.MESSAGE_DELIVERED)) {
+            emit(
+                    EventType.MESSAGE_DELIVERED,
+                    new BrokerEvent.MessageDelivered(
+                            session.client(),
+                            DirectTopics.shown(message),
+                            qos,
+                            retain,
+                            packetId,
+                            System.currentTimeMillis()));
+        }
+    }
+
+    void acked(Session session, Inflight inflight) {
+        count(Counter.ACKED, inflight.message);
+        if (wants(EventType.MESSAGE_ACKED)) {
+            emit(
+                    EventType.MESSAGE_ACKED,
+                    new BrokerEvent.MessageAcked(
+                            session.client(),
+                            DirectTopics.shown(inflight.message),
+                            inflight.qos,
+                            inflight.retain,
+                            inflight.packetId,
+                            System.currentTimeMillis()));
+        }
+    }
+
+    /**
+     * A message waits for the client of a session.
+     *
+     * @param length how many wait in its queue, this one included; 0 if it is held back from that queue
+     */
+    void queued(Session session, Message message, QoS qos, int length) {
+        if (length > 0) {
+            counters.queued(length);
+        }
+        if (wants(EventType.MESSAGE_QUEUED) && !session.isOnline()) {
+            emit(
+                    EventType.MESSAGE_QUEUED,
+                    new BrokerEvent.MessageQueued(
+                            session.clientId(),
+                            session.client(),
+                            DirectTopics.shown(message),
+                            qos,
+                            System.currentTimeMillis()));
+        }
+    }
+
+    /** There was no memory for a message; to its client that is a full queue. */
+    void droppedForMemory(Session session, Message message) {
+        session.context().delivery().memory().budget().notices().dropped(session.clientId());
+        session.drops().add(DropReason.QUEUE_FULL, 1);
+        emitDropped(session, message, DropReason.QUEUE_FULL);
+    }
+
+    /** A message does not reach the client of a session. */
+    public void dropped(Session session, Message message, DropReason reason) {
+        droppedUnread(session, reason, 1);
+        emitDropped(session, message, reason);
+    }
+
+    /** The same for messages that are not in memory: nobody is told which. */
+    void droppedUnread(Session session, DropReason reason, int count) {
+        session.drops().add(reason, count);
+        counters.add(
+                switch (reason) {
+                    case QUEUE_FULL -> Counter.DROPPED_QUEUE_FULL;
+                    case EXPIRED -> Counter.DROPPED_EXPIRED;
+                    case TOO_LARGE -> Counter.DROPPED_TOO_LARGE;
+                    case SESSION_ENDED -> Counter.DROPPED_SESSION_ENDED;
+                    case REFUSED -> Counter.DROPPED_REFUSED;
+                },
+                count);
+    }
+
+    /** Whether anybody wants to know which messages are dropped. */
+    boolean wantsDropped() {
+        return wants(EventType.MESSAGE_DROPPED);
+    }
+
+    private void emitDropped(Session session, Message message, DropReason reason) {
+        session.drops().lastWas(message);
+        if (wants(EventType.MESSAGE_DROPPED)) {
+            emit(
+                    EventType.MESSAGE_DROPPED,
+                    new BrokerEvent.MessageDropped(
+                            session.clientId(),
+                            session.client(),
+                            DirectTopics.shown(message),
+                            reason,
+                            System.currentTimeMillis()));
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package org.rmqtt.core.session;
+
+import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.log.OpenWills;
+import org.rmqtt.core.plugin.Events;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.state.Command.NodeRef;
+
+/**
+ * What all sessions use of the broker; each part may be used by any thread.
+ *
+ * @param log where commands go
+ * @param registry the sessions of this node
+ * @param hooks what plug-ins have hung in
+ * @param events who wants to know what happens
+ * @param retained the retained messages
+ * @param delayed the delayed messages
+ * @param cluster what is asked of a cluster
+ * @param wills the wills that are not published yet
+ */
+public record SessionServices(
+        LogSwitch log,
+        SessionRegistry registry,
+        Hooks hooks,
+        Events events,
+        RetainedMessages retained,
+        DelayedMessages delayed,
+        ClusterSide cluster,
+        OpenWills wills) {
+    /** This node in its present incarnation. */
+    public NodeRef node() {
+        return log.node();
+    }
+}
