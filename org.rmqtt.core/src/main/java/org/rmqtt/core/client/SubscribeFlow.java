@@ -24,7 +24,6 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
-import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
@@ -245,25 +244,9 @@ final class SubscribeFlow {
             answer(pending);
             return;
         }
-        Command.Subscribe command = new Command.Subscribe(
-                context.services().node(),
-                session.clientId(),
-                session.epoch(),
-                session.nextCommandNumber(),
-                List.copyOf(pending.wanted),
-                context.services().cluster().subscribeAckAll());
-        Runnable end = EarlierMessages.await(session);
-        context.services().log().submit(command, reply -> {
-            Runnable next = () -> {
-                onSubscribed(pending, reply);
-                end.run();
-            };
-            if (command.report() && reply instanceof CommandReply.Subscribed subscribed) {
-                context.services().cluster().everywhere().whenApplied(subscribed.index(), context.loop(), next);
-            } else {
-                context.loop().execute(next);
-            }
-        });
+        boolean everywhere = context.services().cluster().subscribeAckAll();
+        Subscribing.submitSubscribe(
+                session, List.copyOf(pending.wanted), everywhere, reply -> onSubscribed(pending, reply));
     }
 
     private void onSubscribed(Pending pending, CommandReply reply) {
@@ -326,10 +309,7 @@ final class SubscribeFlow {
         context.clientEvents().unsubscribeReceived(client.client(), packet.filters());
         List<String> filters =
                 packet.filters().stream().map(this::subscribedFor).toList();
-        Command.Unsubscribe command = new Command.Unsubscribe(
-                context.services().node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
-        context.services().log().submit(command, reply -> context.loop()
-                .execute(() -> onUnsubscribed(packet, filters, reply)));
+        Subscribing.submitUnsubscribe(session, filters, reply -> onUnsubscribed(packet, filters, reply));
     }
 
     private String subscribedFor(String asked) {

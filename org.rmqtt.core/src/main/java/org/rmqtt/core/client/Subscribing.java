@@ -3,6 +3,8 @@ package org.rmqtt.core.client;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -24,50 +26,70 @@ public final class Subscribing {
     /** Subscribes a session on behalf of its client, without asking interceptors and authorisers; any thread. */
     public static CompletionStage<ReasonCode> subscribe(Session session, TopicFilter filter, QoS qos) {
         CompletableFuture<ReasonCode> done = new CompletableFuture<>();
-        session.loop().execute(() -> {
-            SessionServices services = session.context().services();
-            Command.Filter wanted = new Command.Filter(filter, SubscriptionOptions.of(qos));
-            Command.Subscribe command = new Command.Subscribe(
-                    services.node(),
-                    session.clientId(),
-                    session.epoch(),
-                    session.nextCommandNumber(),
-                    List.of(wanted),
-                    false);
-            Runnable end = EarlierMessages.await(session);
-            services.log().submit(command, reply -> session.loop().execute(() -> {
-                if (reply instanceof CommandReply.Subscribed subscribed) {
-                    CommandReply.Grant grant = subscribed.grants().get(0);
-                    session.setSubscriptions(subscribed.total());
-                    done.complete(granted(session, wanted, grant));
-                    replay(session, wanted, grant, subscribed.index());
-                } else {
-                    done.complete(refusalCode(reply));
-                }
-                end.run();
-            }));
-        });
+        Command.Filter wanted = new Command.Filter(filter, SubscriptionOptions.of(qos));
+        Consumer<CommandReply> then = reply -> {
+            if (reply instanceof CommandReply.Subscribed subscribed) {
+                CommandReply.Grant grant = subscribed.grants().get(0);
+                session.setSubscriptions(subscribed.total());
+                done.complete(granted(session, wanted, grant));
+                replay(session, wanted, grant, subscribed.index());
+            } else {
+                done.complete(refusalCode(reply));
+            }
+        };
+        session.loop().execute(() -> submitSubscribe(session, List.of(wanted), false, then));
         return done;
     }
 
     /** Ends a subscription on behalf of a client; completes with whether there was one. Any thread. */
     public static CompletionStage<Boolean> unsubscribe(Session session, String filter) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
-        session.loop().execute(() -> {
-            SessionServices services = session.context().services();
-            Command.Unsubscribe command = new Command.Unsubscribe(
-                    services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), List.of(filter));
-            services.log().submit(command, reply -> session.loop().execute(() -> {
-                boolean existed = reply instanceof CommandReply.Unsubscribed gone
-                        && gone.existed().get(0);
-                if (existed) {
-                    session.setSubscriptions(((CommandReply.Unsubscribed) reply).total());
-                    removed(session, filter);
-                }
-                done.complete(existed);
-            }));
-        });
+        Consumer<CommandReply> then = reply -> {
+            if (reply instanceof CommandReply.Unsubscribed gone
+                    && gone.existed().get(0)) {
+                session.setSubscriptions(gone.total());
+                removed(session, filter);
+                done.complete(true);
+            } else {
+                done.complete(false);
+            }
+        };
+        session.loop().execute(() -> submitUnsubscribe(session, List.of(filter), then));
         return done;
+    }
+
+    /**
+     * Submits one command for some filters.
+     *
+     * @param everywhere whether the reply waits until every node has applied the command
+     * @param then gets the reply on the session's loop; it may {@link #replay} before newer messages go out
+     */
+    static void submitSubscribe(
+            Session session, List<Command.Filter> wanted, boolean everywhere, Consumer<CommandReply> then) {
+        SessionLoop loop = session.loop();
+        SessionServices services = session.context().services();
+        Command.Subscribe command = new Command.Subscribe(
+                services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), wanted, everywhere);
+        Runnable end = EarlierMessages.await(session);
+        services.log().submit(command, reply -> {
+            Runnable next = () -> {
+                then.accept(reply);
+                end.run();
+            };
+            if (everywhere && reply instanceof CommandReply.Subscribed subscribed) {
+                services.cluster().everywhere().whenApplied(subscribed.index(), loop, next);
+            } else {
+                loop.execute(next);
+            }
+        });
+    }
+
+    /** Submits one command that ends some subscriptions; {@code then} gets the reply on the session's loop. */
+    static void submitUnsubscribe(Session session, List<String> filters, Consumer<CommandReply> then) {
+        SessionServices services = session.context().services();
+        Command.Unsubscribe command = new Command.Unsubscribe(
+                services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
+        services.log().submit(command, reply -> session.loop().execute(() -> then.accept(reply)));
     }
 
     static ReasonCode refusalCode(CommandReply reply) {
