@@ -4,9 +4,8 @@ import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 
 /**
- * All nodes of a {@link TopicTrie} whose level is no wildcard, by the hash of their whole path. The hashes come from the
- * topic alone, so a processor that waits for one level has asked for the next ones already. One thread at a time writes;
- * any number of threads read without waiting.
+ * The children of all branches of a {@link TopicTrie} in one table, by the hash of their whole path, so that a branch needs
+ * no table of its own. One thread at a time writes; any number of threads read without waiting.
  *
  * <p>It is cut into segments, open-addressing tables that grow each for itself, so that no write takes long. A removed node
  * leaves a tombstone.
