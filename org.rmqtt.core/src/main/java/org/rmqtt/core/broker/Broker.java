@@ -26,6 +26,7 @@ import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.keep.Keeper;
@@ -192,13 +193,12 @@ final class Broker implements AutoCloseable {
     }
 
     /** Retains and routes a message on the first loop, where the caller must be. */
-    boolean route(Message message) {
+    Routed route(Message message) {
         return contexts.get(0).route(message, 0);
     }
 
     private void publishDelayed(Message message, Runnable whenAccepted) {
-        route(message);
-        Ticket ticket = nodeDelivery.on(loops.get(0)).ticket();
+        Ticket ticket = route(message).ticket();
         if (ticket == null) {
             whenAccepted.run();
         } else {

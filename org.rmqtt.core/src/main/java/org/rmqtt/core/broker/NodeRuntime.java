@@ -62,10 +62,10 @@ final class NodeRuntime implements BrokerRuntime {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
             Hooks hooks = broker.hooks();
-            done.complete(broker.route(
-                    message.origin().kind() == Origin.Kind.ADMIN
-                            ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
-                            : message));
+            Message addressed = message.origin().kind() == Origin.Kind.ADMIN
+                    ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
+                    : message;
+            done.complete(broker.route(addressed).hasSubscribers());
         });
         return done;
     }

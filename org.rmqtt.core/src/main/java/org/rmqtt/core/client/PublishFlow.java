@@ -23,6 +23,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Keeping;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
@@ -426,15 +427,12 @@ final class PublishFlow {
             chosen = session.records().picked(packetId);
             context.delivery().follow(chosen);
         }
-        boolean any = context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
-        if (qos == QoS.EXACTLY_ONCE) {
-            List<SharedPick> picked = context.delivery().takePicked();
-            if (!picked.equals(chosen)) {
-                session.records().picked(packetId, picked);
-            }
+        Routed routed = context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
+        if (qos == QoS.EXACTLY_ONCE && !routed.picked().equals(chosen)) {
+            session.records().picked(packetId, routed.picked());
         }
-        ReasonCode reason = any || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
-        Ticket ticket = context.delivery().ticket();
+        ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
+        Ticket ticket = routed.ticket();
         if (qos != QoS.AT_MOST_ONCE && message.retain()) {
             ticket = keeping.awaitJournal(ticket);
         }

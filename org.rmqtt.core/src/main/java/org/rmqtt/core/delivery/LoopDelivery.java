@@ -35,11 +35,10 @@ import org.rmqtt.core.topic.DirectTopics;
  * neither misses nor meets twice a client that moves between nodes meanwhile.
  */
 public final class LoopDelivery {
-    private static final int FIRST_NODES = 8;
-
     private final SessionLoop loop;
     private final Routing routing;
     private final MatchCache cache = new MatchCache();
+    private final RouteLookup lookup;
     private final SharedDelivery shared;
     private final LoopMemory memory;
     private final Keeping keeping;
@@ -51,17 +50,12 @@ public final class LoopDelivery {
     private long turn;
     // a row of 2^64 numbers has room for a random place for each loop of each process
     private long number = ThreadLocalRandom.current().nextLong();
+
+    /** Of the message that is being routed; null until somebody is to be waited for. */
     private Ticket ticket;
+
     private Forwarder forwarder = Forwarder.NONE;
     private RetainedOrder order = new RetainedOrder(topic -> null);
-
-    // the result of the last look into the table
-    private Match match;
-    private long index;
-    private long stamp;
-    private long mask;
-    private long[] nodes = new long[FIRST_NODES];
-    private int nodeCount;
 
     LoopDelivery(
             SessionLoop loop,
@@ -76,6 +70,7 @@ public final class LoopDelivery {
         this.memory = new LoopMemory(budget);
         this.loop = loop;
         this.routing = routing;
+        this.lookup = new RouteLookup(routing, cache);
         this.shared = new SharedDelivery(this, picker);
         this.outboxes = new Outbox[loops];
     }
@@ -123,32 +118,31 @@ public final class LoopDelivery {
 
     /**
      * Hands a message to everybody who is to have it. When this returns, every session of this loop has it and every
-     * other one of this node is going to get it, in the order of the calls; for other nodes see {@link #ticket}.
-     *
-     * @return whether anybody subscribes to it
+     * other one of this node is going to get it, in the order of the calls; for other nodes see {@link Routed#ticket}.
      */
-    public boolean route(Message published) {
+    public Routed route(Message published) {
         Message message = published.number() == 0 ? published.withNumber(nextNumber()) : published;
         openInbox();
         shared.takePicked();
-        begin(message);
-        boolean any = mask != 0 || nodeCount > 0;
-        long lookedAt = stamp;
-        long routedAt = index;
-        Match matched = match;
-        int forwards = nodeCount;
+        RouteLookup found = begin(message);
+        long lookedAt = found.stamp();
+        long routedAt = found.index();
+        Match matched = found.match();
+        long loops = found.loops();
+        int forwards = found.nodeCount();
+        boolean any = loops != 0 || forwards > 0;
         boolean mayBeKept =
                 message.qos() != QoS.AT_MOST_ONCE && keeping.journal().node().isShared();
         for (int i = 0; i < forwards; i++) {
             // who has left that node since the look is not found there any more, and is followed all the same
-            boolean isKept = mayBeKept && matched.isPersistentAt(nodes[i]);
-            forwarder.forward(message, nodes[i], routedAt, waited(message), isKept);
+            boolean isKept = mayBeKept && matched.isPersistentAt(found.node(i));
+            forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
         }
         if (message.origin().kind() == Origin.Kind.LASTWILL && forwarder.hasTaken(message)) {
             // the dead node may have had sessions that are here now, and could not keep it for them
             deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, routedAt);
         } else {
-            deliverLocally(message, matched, mask, routedAt);
+            deliverLocally(message, matched, loops, routedAt);
         }
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
@@ -164,18 +158,19 @@ public final class LoopDelivery {
         if (backlog.isOn() && !DirectTopics.is(message.topic())) {
             backlog.routed(message, RoutingTable.moment(matched.version, routedAt));
         }
-        return any;
+        return Routed.Outcome.of(any, openTicket(), shared.takePicked());
     }
 
     /** Finds the routes of a publisher's message, behind all that has to follow clients by the table that has them. */
-    private void begin(Message message) {
+    private RouteLookup begin(Message message) {
         do {
-            look(message.topic());
+            lookup.look(message.topic());
         } while (forwarder.catchUp());
-        ticket = keeping.begin(message, index);
+        ticket = keeping.begin(message, lookup.index());
         if (message.retain()) {
-            forwarder.retain(message, index, waited(message));
+            forwarder.retain(message, lookup.index(), waited(message));
         }
+        return lookup;
     }
 
     /**
@@ -186,18 +181,18 @@ public final class LoopDelivery {
      */
     public Ticket offer(Message message, List<SharedPick> picked) {
         openInbox();
-        begin(message);
-        Match matched = match;
-        long routedAt = index;
+        RouteLookup found = begin(message);
+        Match matched = found.match();
+        long routedAt = found.index();
         keeping.track(message);
-        forwarder.offer(message, Arrays.copyOf(nodes, nodeCount), routedAt, waited(message));
+        forwarder.offer(message, found.copyOfNodes(), routedAt, waited(message));
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
                 shared.offer(message, routes, picked);
             }
         }
         keeping.end();
-        return ticket();
+        return openTicket();
     }
 
     /** Chooses the members of shared groups that are to get a QoS 2 message, before it is routed; none without a cluster. */
@@ -210,19 +205,13 @@ public final class LoopDelivery {
         shared.follow(chosen);
     }
 
-    /** Takes out which members of shared groups were picked for the last message, if that has QoS 2. */
-    public List<SharedPick> takePicked() {
-        return shared.takePicked();
-    }
-
     /** The number of the next message that is taken in on this loop; no two messages of a cluster have the same. */
     public long nextNumber() {
         return ++number;
     }
 
-    /** Open until every other node that needs the last message has accepted it; null if none does or nobody waits. */
-    public Ticket ticket() {
-        return ticket == null || ticket.isDone() ? null : ticket;
+    private Ticket openTicket() {
+        return ticket == null ? null : ticket.ticket();
     }
 
     /** Whoever sends QoS 0 waits for nobody; but a client that comes back waits for its will, whatever its QoS. */
@@ -239,17 +228,19 @@ public final class LoopDelivery {
      *
      * @param routedAt the routing index of the other node, which this one has applied
      * @param more called for each one more whom that node waits for until {@code done} is called
+     * @return a bit for each other loop that gets it
      */
-    public void deliver(Message message, long routedAt, Runnable more, Runnable done) {
+    public long deliver(Message message, long routedAt, Runnable more, Runnable done) {
         openInbox();
         keeping.begin(message, more, done);
-        look(message.topic());
-        long wanted = mask;
+        RouteLookup found = lookup.look(message.topic());
+        long wanted = found.loops();
         if (routing.departures().concern(routedAt)) {
             wanted |= routing.departures().loopMask(message.topic(), routedAt);
         }
-        deliverLocally(message, match, wanted, routedAt);
+        deliverLocally(message, found.match(), wanted, routedAt);
         keeping.end();
+        return others(wanted);
     }
 
     /**
@@ -260,13 +251,13 @@ public final class LoopDelivery {
      */
     public void deliverRetained(Message message, long routedAt) {
         openInbox();
-        look(message.topic());
-        FilterRoutes[] routes = match.routes;
-        for (long rest = mask; rest != 0; rest &= rest - 1) {
+        RouteLookup found = lookup.look(message.topic());
+        FilterRoutes[] routes = found.match().routes;
+        for (long rest = found.loops(); rest != 0; rest &= rest - 1) {
             int target = Long.numberOfTrailingZeros(rest);
             Runnable action = () -> {
                 for (FilterRoutes each : routes) {
-                    each.deliverRetainedOn(target, message, routedAt);
+                    each.local().deliverRetainedOn(target, message, routedAt);
                 }
             };
             if (target == loop.index()) {
@@ -321,9 +312,9 @@ public final class LoopDelivery {
         one.run();
     }
 
-    /** The loops that have got something from the last call of {@link #deliver(Message, long)}, this one left out. */
-    public long lastLoops() {
-        return mask & ~(1L << loop.index());
+    /** Some loops without this one. */
+    private long others(long loops) {
+        return loops & ~(1L << loop.index());
     }
 
     /** Whether clients have moved between nodes since a stamp; waits until they stand still. */
@@ -344,42 +335,7 @@ public final class LoopDelivery {
         return table.index();
     }
 
-    /** Looks into the table until owners stand still meanwhile, which they nearly always do. */
-    private void look(String topic) {
-        RoutingTable table = routing.current();
-        long before;
-        long after = table.stamp();
-        do {
-            before = after;
-            index = table.index();
-            match = cache.match(table, topic);
-            mask = match.loopMask();
-            nodeCount = 0;
-            for (FilterRoutes routes : match.routes) {
-                addNodes(routes.remoteNodes());
-            }
-            after = table.stamp();
-        } while (before != after);
-        stamp = after;
-    }
-
-    private void addNodes(long[] more) {
-        for (long node : more) {
-            int i = 0;
-            while (i < nodeCount && nodes[i] != node) {
-                i++;
-            }
-            if (i == nodeCount) {
-                if (nodeCount == nodes.length) {
-                    nodes = Arrays.copyOf(nodes, nodeCount * 2);
-                }
-                nodes[nodeCount++] = node;
-            }
-        }
-    }
-
     private void deliverLocally(Message message, Match matched, long wanted, long routedAt) {
-        mask = wanted;
         long own = 1L << loop.index();
         if ((wanted & own) != 0) {
             deliver(message, matched, routedAt);
@@ -417,8 +373,7 @@ public final class LoopDelivery {
     /** Takes what other loops have handed over, and finds the filters that match a topic now. */
     Match find(String topic) {
         openInbox();
-        look(topic);
-        return match;
+        return lookup.look(topic).match();
     }
 
     Forwarder forwarder() {
@@ -470,10 +425,10 @@ public final class LoopDelivery {
         RoutingTable by = sameTable ? table : null;
         turn++;
         if (matched.routes.length == 1) {
-            matched.routes[0].deliverOn(own, turn, message, frames, by, routedAt);
+            matched.routes[0].local().deliverOn(own, turn, message, frames, by, routedAt);
         } else {
             for (FilterRoutes routes : matched.routes) {
-                routes.gatherOn(own, turn, message, gathered, by, routedAt);
+                routes.local().gatherOn(own, turn, message, gathered, by, routedAt);
             }
             for (int i = 0; i < gathered.size(); i++) {
                 gathered.get(i).deliverMerged(message, frames);
@@ -507,13 +462,14 @@ public final class LoopDelivery {
      *
      * @param goneAt the index at which that node was declared down
      * @param routedAt the routing index of the message
+     * @return a bit for each other loop that gets it
      */
-    public void deliverOwed(Message message, long goneAt, long routedAt) {
+    public long deliverOwed(Message message, long goneAt, long routedAt) {
         openInbox();
-        look(message.topic());
-        mask |= routing.departures().owedMask(message.topic(), goneAt, routedAt);
-        Match matched = match;
-        for (long rest = mask; rest != 0; rest &= rest - 1) {
+        RouteLookup found = lookup.look(message.topic());
+        Match matched = found.match();
+        long wanted = found.loops() | routing.departures().owedMask(message.topic(), goneAt, routedAt);
+        for (long rest = wanted; rest != 0; rest &= rest - 1) {
             int target = Long.numberOfTrailingZeros(rest);
             if (target == loop.index()) {
                 deliverOwed(message, matched, goneAt, routedAt);
@@ -526,12 +482,13 @@ public final class LoopDelivery {
                         keeping.forLoop(target, message));
             }
         }
+        return others(wanted);
     }
 
     private void deliverOwed(Message message, Match matched, long goneAt, long routedAt) {
         turn++;
         for (FilterRoutes routes : matched.routes) {
-            routes.gatherOwedOn(loop.index(), turn, message, gathered, goneAt, routedAt);
+            routes.local().gatherOwedOn(loop.index(), turn, message, gathered, goneAt, routedAt);
         }
         gathered.forEach(client -> client.deliverOwed(message));
         gathered.clear();

@@ -20,7 +20,7 @@ final class Match {
     long loopMask() {
         long mask = 0;
         for (FilterRoutes route : routes) {
-            mask |= route.loopMask();
+            mask |= route.local().loopMask();
         }
         return mask;
     }

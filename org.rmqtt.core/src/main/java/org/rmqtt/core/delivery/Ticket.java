@@ -4,11 +4,12 @@ package org.rmqtt.core.delivery;
  * Counts the nodes that have not accepted a message yet; its publisher is acknowledged when there are none. Confined to
  * the publisher's loop.
  */
-public final class Ticket {
+public final class Ticket implements Routed {
     private int open;
     private Runnable whenDone;
 
     private boolean isRelayed;
+    private boolean hasSubscribers;
 
     /** The ticket of a message that this node passes on while another one waits. */
     public static Ticket relayed() {
@@ -42,5 +43,21 @@ public final class Ticket {
     /** Sets what to do when nobody is left; only before that. */
     public void whenDone(Runnable action) {
         whenDone = action;
+    }
+
+    /** Its message has been routed: from now on it stands for the result. */
+    Routed routed(boolean toAnybody) {
+        hasSubscribers = toAnybody;
+        return this;
+    }
+
+    @Override
+    public boolean hasSubscribers() {
+        return hasSubscribers;
+    }
+
+    @Override
+    public Ticket ticket() {
+        return isDone() ? null : this;
     }
 }

@@ -65,8 +65,7 @@ final class ItemIntake {
                         && hub.wills().isRepeated(message.number(), node)) {
                     return deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, frame.index(item), acceptance);
                 }
-                lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
-                return lanes.delivery().lastLoops();
+                return lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
             }
             ItemProto proto = ItemProto.parser().parseFrom(frame.bytes, frame.offset(item), frame.length(item));
             return take(node, lane, proto, acceptance);
@@ -119,9 +118,9 @@ final class ItemIntake {
         LoopDelivery delivery = lanes.delivery();
         delivery.openInbox();
         delivery.keeping().begin(message, acceptance::open, acceptance::settle);
-        delivery.deliverOwed(message, goneAt, routedAt);
+        long loops = delivery.deliverOwed(message, goneAt, routedAt);
         delivery.keeping().end();
-        return delivery.lastLoops();
+        return loops;
     }
 
     private long takePick(long node, int lane, PickProto pick, long index, InLane.Acceptance acceptance)

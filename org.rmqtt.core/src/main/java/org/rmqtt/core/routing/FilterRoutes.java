@@ -5,12 +5,17 @@ package org.rmqtt.core.routing;
  * LocalSubscription} itself, or the {@link RemoteNode} that has it, otherwise it is {@link ManyRoutes}. One thread at a time
  * writes; any number read.
  */
-public interface FilterRoutes extends LocalSubscribers {
+public interface FilterRoutes {
     /** No shared groups. */
     SharedGroup[] NO_GROUPS = {};
 
     /** No other nodes. */
     long[] NO_NODES = {};
+
+    /** The subscribers of this node, shared ones left out. */
+    default LocalSubscribers local() {
+        return LoopLists.NOBODY;
+    }
 
     /** The shared groups; not to be changed. */
     default SharedGroup[] groups() {

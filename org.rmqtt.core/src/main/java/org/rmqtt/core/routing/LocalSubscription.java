@@ -8,7 +8,7 @@ import org.rmqtt.core.state.PackedFilter;
 import org.rmqtt.core.state.Subscription;
 
 /** A subscription of a client of this node, where the publish path finds it. Alone for its filter it is all its routes. */
-public final class LocalSubscription implements FilterRoutes {
+public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
     static final int ALONE = -1;
     private static final int GONE = -2;
 
@@ -74,6 +74,11 @@ public final class LocalSubscription implements FilterRoutes {
     }
 
     // ---- alone for its filter, or called by the list that it is in
+
+    @Override
+    public LocalSubscribers local() {
+        return this;
+    }
 
     @Override
     public long loopMask() {

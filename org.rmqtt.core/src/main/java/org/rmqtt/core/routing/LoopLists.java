@@ -6,6 +6,9 @@ import org.rmqtt.api.mqtt.Message;
 
 /** A list of subscribers for each loop. One thread at a time writes; any number read. */
 final class LoopLists implements LocalSubscribers {
+    /** No subscriber on any loop; nothing is added to it. */
+    static final LocalSubscribers NOBODY = new LoopLists(Long.SIZE);
+
     private final SubscriberList[] lists;
     private volatile long loopMask;
 

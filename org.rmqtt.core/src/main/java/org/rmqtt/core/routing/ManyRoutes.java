@@ -1,9 +1,6 @@
 package org.rmqtt.core.routing;
 
 import java.util.Arrays;
-import java.util.List;
-import org.rmqtt.api.connection.SharedFrames;
-import org.rmqtt.api.mqtt.Message;
 
 /**
  * What subscribes to a filter that has or had more than one subscriber, or a shared one: the subscribers of this node by
@@ -29,9 +26,9 @@ final class ManyRoutes implements FilterRoutes {
     }
 
     @Override
-    public long loopMask() {
+    public LocalSubscribers local() {
         LocalSubscribers here = local;
-        return here == null ? 0 : here.loopMask();
+        return here == null ? LoopLists.NOBODY : here;
     }
 
     @Override
@@ -47,46 +44,6 @@ final class ManyRoutes implements FilterRoutes {
     @Override
     public SharedGroup group(String filterOfGroup, String name) {
         return filter.equals(filterOfGroup) ? group(name) : null;
-    }
-
-    @Override
-    public void deliverOn(int loop, long turn, Message message, SharedFrames frames, RoutingTable table, long index) {
-        LocalSubscribers here = local;
-        if (here != null) {
-            here.deliverOn(loop, turn, message, frames, table, index);
-        }
-    }
-
-    @Override
-    public void gatherOn(
-            int loop, long turn, Message message, List<LocalClient> firsts, RoutingTable table, long index) {
-        LocalSubscribers here = local;
-        if (here != null) {
-            here.gatherOn(loop, turn, message, firsts, table, index);
-        }
-    }
-
-    @Override
-    public void gatherOwedOn(
-            int loop, long turn, Message message, List<LocalClient> firsts, long goneAt, long routedAt) {
-        LocalSubscribers here = local;
-        if (here != null) {
-            here.gatherOwedOn(loop, turn, message, firsts, goneAt, routedAt);
-        }
-    }
-
-    @Override
-    public void deliverRetainedOn(int loop, Message message, long after) {
-        LocalSubscribers here = local;
-        if (here != null) {
-            here.deliverRetainedOn(loop, message, after);
-        }
-    }
-
-    @Override
-    public boolean has(LocalClient client, String text) {
-        LocalSubscribers here = local;
-        return here != null && here.has(client, text);
     }
 
     /** Adds a subscriber of this node, which has so many loops. */

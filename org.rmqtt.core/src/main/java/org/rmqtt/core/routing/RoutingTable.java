@@ -87,7 +87,7 @@ public final class RoutingTable implements StateObserver {
             return member != null && member.local() != null;
         }
         FilterRoutes routes = tree.get(filter.filter());
-        return routes != null && routes.has(client, filter.text());
+        return routes != null && routes.local().has(client, filter.text());
     }
 
     // ---- consistent reading

@@ -4,6 +4,7 @@ import java.util.List;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
@@ -63,15 +64,14 @@ public final class LoopContext {
      *
      * @param published the message, which gets a number if it has none
      * @param packetId the packet identifier of its PUBLISH, or 0
-     * @return whether anybody subscribes to it
      */
-    public boolean route(Message published, int packetId) {
+    public Routed route(Message published, int packetId) {
         // what is retained is known again by its number
         Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
         retain(message);
-        boolean any = delivery.route(message);
-        clientEvents.published(message, packetId, any);
-        return any;
+        Routed routed = delivery.route(message);
+        clientEvents.published(message, packetId, routed.hasSubscribers());
+        return routed;
     }
 
     /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */

@@ -4,6 +4,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.state.Obligation;
@@ -32,12 +33,12 @@ public final class SessionWills implements WillPublisher {
             return;
         }
         LoopContext context = session.context();
-        context.route(
+        Routed routed = context.route(
                 context.services()
                         .hooks()
                         .addressed(message(will, context.services().node().id())),
                 0);
-        Ticket ticket = context.delivery().ticket();
+        Ticket ticket = routed.ticket();
         // a session that goes to another node waits for this, too
         session.transfer().beginPublishing();
         Runnable accepted = () -> {

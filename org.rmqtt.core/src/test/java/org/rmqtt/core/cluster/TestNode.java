@@ -223,8 +223,7 @@ public final class TestNode implements AutoCloseable {
     CompletableFuture<Void> publish(Message message) {
         CompletableFuture<Void> accepted = new CompletableFuture<>();
         loop().execute(() -> {
-            nodeDelivery.on(loop()).route(message);
-            Ticket ticket = nodeDelivery.on(loop()).ticket();
+            Ticket ticket = nodeDelivery.on(loop()).route(message).ticket();
             if (ticket == null) {
                 accepted.complete(null);
             } else {
@@ -236,10 +235,7 @@ public final class TestNode implements AutoCloseable {
 
     /** Routes a QoS 2 message; gives the members of shared groups that are to have it. */
     List<SharedPick> pick(Message message) {
-        return onLoop(() -> {
-            nodeDelivery.on(loop()).route(message);
-            return nodeDelivery.on(loop()).takePicked();
-        });
+        return onLoop(() -> nodeDelivery.on(loop()).route(message).picked());
     }
 
     /** Its publisher brings it again here, and these members were to have it. */
