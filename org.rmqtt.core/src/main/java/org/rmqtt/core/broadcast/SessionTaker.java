@@ -223,7 +223,7 @@ final class SessionTaker implements SessionFetcher {
             this.number = number;
             this.described = SessionGiver.session(offer.answer);
             session = host.shells().apply(described.clientId());
-            session.replicated(described.filters().size(), described.maxQueue());
+            session.loop().execute(() -> session.replicated(described.filters().size(), described.maxQueue()));
         }
 
         CompletableFuture<Boolean> run() {

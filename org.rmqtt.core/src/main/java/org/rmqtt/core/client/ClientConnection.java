@@ -196,6 +196,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** The client may not stay; its session does. */
     void expel(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         LOG.atInfo()
                 .addKeyValue(CLIENT_ID, name())
                 .log("client {} at {} is disconnected: {}", name(), remote(), detail);
@@ -216,6 +217,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onPacket(MqttPacket packet) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             onConnectedPacket(packet);
             if (!connection.isWritable()) {
@@ -228,6 +230,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Stops reading for a reason; it goes on when no reason is left. */
     void hold(Hold reason) {
+        assert connection.loop().isInside();
         if (isOpen()) {
             holds |= reason.bit();
             connection.pauseReading();
@@ -235,6 +238,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     void release(Hold reason) {
+        assert connection.loop().isInside();
         boolean held = (holds & reason.bit()) != 0;
         holds &= ~reason.bit();
         if (held && holds == 0 && isOpen()) {
@@ -317,6 +321,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onWritable() {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             session.outbound().drain();
             if (connection.isWritable()) {
@@ -327,6 +332,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onClosed(Throwable cause) {
+        assert connection.loop().isInside();
         if (authorization != null) {
             authorization.close();
         }
@@ -383,6 +389,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** The broker disconnects the client, with the session going on. */
     void disconnect(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             leave(true, sessionExpirySeconds, reason, detail);
             closeWith(reason, detail);
@@ -391,6 +398,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void loseSession(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             LOG.atInfo()
                     .addKeyValue(CLIENT_ID, name())
@@ -500,6 +508,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Once a second. */
     void tick(long nowNanos, long nowMillis) {
+        assert connection.loop().isInside();
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
         } else {

@@ -38,11 +38,13 @@ public final class LoopConnections {
     }
 
     void add(ClientConnection connection) {
+        assert context.loop().isInside();
         connection.place = connections.size();
         connections.add(connection);
     }
 
     void remove(ClientConnection connection) {
+        assert context.loop().isInside();
         int place = connection.place;
         if (place < 0) {
             return;

@@ -120,6 +120,7 @@ public final class CopyLoop {
      * @param giver the node that has given it, whose copy is as this one; or this one
      */
     public void started(LedInbox inbox, long giver) {
+        assert loop.isInside();
         inbox.complete();
         if (giver != link.own()) {
             inbox.begin(giver);
@@ -133,6 +134,7 @@ public final class CopyLoop {
 
     /** An inbox has something to tell. */
     void tell(LedInbox inbox) {
+        assert loop.isInside();
         if (!inbox.isTold) {
             inbox.isTold = true;
             told.add(inbox);
@@ -141,10 +143,12 @@ public final class CopyLoop {
     }
 
     void settled(Share share) {
+        assert loop.isInside();
         link.settled(share);
     }
 
     void forget(LedInbox inbox) {
+        assert loop.isInside();
         all.remove(inbox);
     }
 
@@ -282,6 +286,7 @@ public final class CopyLoop {
 
     /** The node has another journal. */
     public void keepHereAgain() {
+        assert loop.isInside();
         all.forEach(LedInbox::keepHereAgain);
     }
 
@@ -289,12 +294,14 @@ public final class CopyLoop {
 
     /** A node has another life, or none: it gets everything again. */
     public void restarted(long target) {
+        assert loop.isInside();
         underWay.remove(target);
         all.forEach(inbox -> inbox.renew(target));
     }
 
     /** Nodes have fallen silent, or answer again. */
     public void heard() {
+        assert loop.isInside();
         goOn();
     }
 }

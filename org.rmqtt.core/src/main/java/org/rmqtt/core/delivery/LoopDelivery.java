@@ -113,6 +113,7 @@ public final class LoopDelivery {
 
     /** Sets the way to other nodes; on the loop. */
     public void setForwarder(Forwarder newForwarder) {
+        assert loop.isInside();
         forwarder = newForwarder;
     }
 
@@ -207,6 +208,7 @@ public final class LoopDelivery {
 
     /** The number of the next message that is taken in on this loop; no two messages of a cluster have the same. */
     public long nextNumber() {
+        assert loop.isInside();
         return ++number;
     }
 
@@ -270,6 +272,7 @@ public final class LoopDelivery {
 
     /** Delivers a message to one member of a shared group on this node, on whatever loop. */
     public void deliver(Message message, LocalSubscription subscription) {
+        assert loop.isInside();
         SessionLoop home = subscription.client().loop();
         if (home == loop) {
             subscription.client().deliverShared(message, subscription, subscription.share());
@@ -280,6 +283,7 @@ public final class LoopDelivery {
 
     /** Runs something on another loop after everything that was handed to that loop before. */
     public void after(SessionLoop other, Runnable action) {
+        assert loop.isInside();
         if (other == loop) {
             action.run();
         } else {
@@ -289,6 +293,7 @@ public final class LoopDelivery {
 
     /** The same with a message that sessions there are to keep: whoever waits for the message waits for them, too. */
     public void after(SessionLoop other, Message message, Runnable action) {
+        assert loop.isInside();
         if (other == loop) {
             action.run();
         } else {
@@ -298,6 +303,7 @@ public final class LoopDelivery {
 
     /** Runs something on this loop when it has what the others have routed until now. */
     public void whenHandedOver(Runnable action) {
+        assert loop.isInside();
         List<LoopDelivery> others = Arrays.stream(outboxes)
                 .filter(Objects::nonNull)
                 .map(Outbox::target)
@@ -324,6 +330,7 @@ public final class LoopDelivery {
 
     /** Lets all that is not accepted yet follow the clients that have moved until now; not while a message is being routed. */
     public void catchUp() {
+        assert loop.isInside();
         routing.current().stamp();
         forwarder.catchUp();
     }
@@ -360,6 +367,7 @@ public final class LoopDelivery {
      * acknowledgement of another client does not overtake that client's message.
      */
     public void openInbox() {
+        assert loop.isInside();
         // not amid another message, whose publisher would wait for the wrong sessions
         Outbox.Batch first = keeping.isDelivering() ? null : inbox.poll();
         if (first != null) {
@@ -392,6 +400,7 @@ public final class LoopDelivery {
 
     /** Whether a client of this loop subscribes to a filter; on the loop. */
     public boolean has(LocalClient client, TopicFilter filter) {
+        assert loop.isInside();
         return routing.current().has(client, filter);
     }
 

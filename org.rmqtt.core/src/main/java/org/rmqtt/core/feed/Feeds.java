@@ -184,6 +184,7 @@ public final class Feeds {
     }
 
     private void look() {
+        assert loop.isInside();
         if (!begun.isDone() || open.isEmpty() && retiring.isEmpty()) {
             return;
         }

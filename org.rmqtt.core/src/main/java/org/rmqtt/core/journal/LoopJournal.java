@@ -96,6 +96,7 @@ public final class LoopJournal {
      * nothing is kept.
      */
     public void whenKept(Runnable action) {
+        assert loop.isInside();
         waiting.add(action);
         writeSoon();
     }
@@ -107,6 +108,7 @@ public final class LoopJournal {
 
     /** A session is to keep a message; {@code urgent} if its client is not going to acknowledge it at once. */
     public void add(Pending entry, boolean urgent) {
+        assert loop.isInside();
         if (urgent) {
             fresh.add(entry);
             writeSoon();
@@ -121,6 +123,7 @@ public final class LoopJournal {
 
     /** The same, but the journal gets it now: what there was of it before may go right after this. */
     public void addNow(Pending entry) {
+        assert loop.isInside();
         if (entry.write(node.current())) {
             waiting.add(entry);
             writeSoon();
@@ -148,12 +151,14 @@ public final class LoopJournal {
 
     /** Clients are not waited for any longer: what they have not acknowledged goes into the next write. */
     public void hasten() {
+        assert loop.isInside();
         ageOnce();
         ageOnce();
     }
 
     /** The same as {@link #whenKept}, for what clients were waited for, too. */
     public void whenAllKept(Runnable action) {
+        assert loop.isInside();
         hasten();
         whenKept(action);
     }
@@ -180,6 +185,7 @@ public final class LoopJournal {
 
     /** At the end of this turn. */
     void writeSoon() {
+        assert loop.isInside();
         if (!writesSoon) {
             writesSoon = true;
             loop.execute(() -> {

@@ -207,6 +207,7 @@ public final class LaneSet implements Forwarder {
 
     /** Sends something that is no message; it is not dropped when the lane is full. */
     public void send(long nodeId, ItemProto item, Ticket ticket, Runnable onGone) {
+        assert loop().isInside();
         NodeRef peer = hub.peer(nodeId);
         if (peer != null) {
             add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null, null, ticket, onGone));
@@ -221,6 +222,7 @@ public final class LaneSet implements Forwarder {
      * @param taken as in {@code CopyLink}
      */
     public void sendCopies(long nodeId, CopiesProto changes, long index, LongConsumer taken) {
+        assert loop().isInside();
         sendAside(
                 copies,
                 PeerHub.COPY_LANES,
@@ -235,6 +237,7 @@ public final class LaneSet implements Forwarder {
      * @param taken as for copies; not called if the node goes before
      */
     public void sendContents(long nodeId, ItemProto item, LongConsumer taken) {
+        assert loop().isInside();
         sendAside(contents, PeerHub.CONTENT_LANES, nodeId, item, taken);
     }
 
@@ -367,6 +370,7 @@ public final class LaneSet implements Forwarder {
     }
 
     private void add(OutLane lane, Outgoing item) {
+        assert loop().isInside();
         if (item.ticket() != null) {
             item.ticket().add();
         }
@@ -441,6 +445,7 @@ public final class LaneSet implements Forwarder {
     // ---- news of lanes
 
     void onReady(long nodeId, int number, boolean opened) {
+        assert loop().isInside();
         OutLane lane = lanes(number).get(nodeId);
         if (lane != null) {
             if (opened) {
@@ -453,6 +458,7 @@ public final class LaneSet implements Forwarder {
 
     /** A node has accepted the items of a stream up to a number; one that is back may still say so of the stream before. */
     void onAcknowledged(NodeRef peer, int number, Frame frame) {
+        assert loop().isInside();
         if (hub.applied() < frame.applied) {
             // the node may have left out a client that has gone elsewhere, which is still to be seen here
             hub.whenApplied(frame.applied, loop(), () -> onAcknowledged(peer, number, frame));
@@ -473,6 +479,7 @@ public final class LaneSet implements Forwarder {
     }
 
     void tick() {
+        assert loop().isInside();
         long now = System.nanoTime();
         for (Map<Long, OutLane> lanes : List.of(copies, contents, out)) {
             lanes.values().forEach(lane -> lane.tick(now, hub.settings().suspectNanos()));
@@ -592,6 +599,7 @@ public final class LaneSet implements Forwarder {
 
     /** There is no cluster any more: nobody waits for other nodes. */
     void end() {
+        assert loop().isInside();
         out.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
         out.clear();
         replaced.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
@@ -607,6 +615,7 @@ public final class LaneSet implements Forwarder {
     // ---- receiving
 
     void onFrame(long node, int lane, Frame frame) {
+        assert loop().isInside();
         in.computeIfAbsent(node << PeerHub.LANE_BITS | lane, key -> new InLane(node, lane, this, hub))
                 .onFrame(frame);
     }

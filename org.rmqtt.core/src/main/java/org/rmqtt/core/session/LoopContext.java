@@ -66,6 +66,7 @@ public final class LoopContext {
      * @param packetId the packet identifier of its PUBLISH, or 0
      */
     public Routed route(Message published, int packetId) {
+        assert loop.isInside();
         // what is retained is known again by its number
         Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
         retain(message);
@@ -76,6 +77,7 @@ public final class LoopContext {
 
     /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */
     public Ticket offer(Message message, List<SharedPick> picked) {
+        assert loop.isInside();
         retain(message);
         return delivery.offer(message, picked);
     }

@@ -293,6 +293,7 @@ public final class Outbound {
 
     /** Others need the memory that this session has beyond its part. */
     void shed() {
+        assert session.loop().isInside();
         queue.shed();
     }
 
@@ -341,6 +342,7 @@ public final class Outbound {
 
     /** Writes what waits, in order, as far as the client takes it. */
     public void drain() {
+        assert session.loop().isInside();
         if (feed == null || feed.prune()) {
             write();
         }
@@ -407,10 +409,12 @@ public final class Outbound {
 
     /** Retained messages for a new subscription; they go out as the client takes them, after those before them. */
     public void replay(List<Message> found, SubscriptionOptions options) {
+        assert session.loop().isInside();
         replay(new RetainedReplay(session.context().services().retained(), found, options));
     }
 
     void replay(RetainedReplay next) {
+        assert session.loop().isInside();
         if (debt == null) {
             debt = new RetainedDebt(session);
         }
@@ -541,6 +545,7 @@ public final class Outbound {
 
     /** MQTT 3 only: sends again what has not been acknowledged for long, as RMQTT does. */
     public void retry(long nowNanos) {
+        assert session.loop().isInside();
         if (retryNanos == 0 || window.size() == 0 || connection == null || resend != null) {
             return;
         }
@@ -672,6 +677,7 @@ public final class Outbound {
 
     /** Brings back what was kept of the session; before the first connection. */
     void restore(StoredContent content) {
+        assert session.loop().isInside();
         List<Inflight> underWay = new ArrayList<>();
         int lastId = 0;
         for (Kept released : content.released()) {
@@ -728,6 +734,7 @@ public final class Outbound {
 
     /** The same for newer messages, which only the journal has; the last of them has this packet identifier. */
     void restore(SessionShelf shelf, int lastPacketId) {
+        assert session.loop().isInside();
         queue.put(shelf);
         window.restore(List.of(), lastPacketId);
         queue.trim();
@@ -806,6 +813,7 @@ public final class Outbound {
 
     /** What comes from now on waits behind what the old owner is going to send. */
     void hold() {
+        assert session.loop().isInside();
         if (held == null) {
             held = new ClientQueue(this, false);
             owed = new ClientQueue(this, false);
@@ -815,6 +823,7 @@ public final class Outbound {
 
     /** Nothing more comes from the old owner. */
     void release() {
+        assert session.loop().isInside();
         if (held != null) {
             List<ClientQueue> lines = List.of(owed, held);
             held = null;
@@ -846,6 +855,7 @@ public final class Outbound {
 
     /** Takes in what another node had; packet identifiers are kept only if this session has none of its own. */
     void absorb(SessionContent content, boolean arriving) {
+        assert session.loop().isInside();
         boolean keepIds = arriving && !ownIds;
         maxQueue = Math.max(maxQueue, content.maxQueue());
         content.waiting(!keepIds).forEach(entry -> enqueue(queue, entry));
@@ -861,6 +871,7 @@ public final class Outbound {
 
     /** Holds this in the place of what it has, and keeps it; no client has been here. */
     void replace(SessionContent content) {
+        assert session.loop().isInside();
         List<Kept> before = new ArrayList<>();
         queue.forEach(each -> before.add(each.kept()));
         queue.clear();
@@ -873,6 +884,7 @@ public final class Outbound {
 
     /** What there was is at another node now, or nowhere. */
     void clear() {
+        assert session.loop().isInside();
         detach();
         SharedCopies.settled(session, window.inOrder(), queue);
         settleAll();
@@ -892,6 +904,7 @@ public final class Outbound {
      * @param hasContent false if the session still waits for it: whoever sent what came meanwhile sends it to that node, too
      */
     void surrender(boolean hasContent) {
+        assert session.loop().isInside();
         if (held != null) {
             for (ClientQueue line : List.of(owed, held)) {
                 line.forEach(each -> {
@@ -950,6 +963,7 @@ public final class Outbound {
      * @param held null if the session had no copies
      */
     void passOn(Message message, Kept held, Share share) {
+        assert session.loop().isInside();
         if (held == null) {
             SharedCopies.passOn(session, message, message.qos(), share);
         } else {

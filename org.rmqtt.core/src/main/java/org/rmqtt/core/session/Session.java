@@ -141,6 +141,7 @@ public final class Session implements LocalClient {
 
     /** How many subscriptions the client has, and how many messages may wait for it, as the shared state has it. */
     public void replicated(int subscriptionCount, int maxQueue) {
+        assert loop().isInside();
         subscriptions = subscriptionCount;
         outbound.bound(maxQueue);
     }
@@ -153,6 +154,7 @@ public final class Session implements LocalClient {
      * @param inbox null if that is nothing
      */
     public void restore(Inbox inbox) {
+        assert loop().isInside();
         records.look();
         if (inbox != null) {
             records.restore(inbox);
@@ -166,6 +168,7 @@ public final class Session implements LocalClient {
 
     /** What the journal has is dropped; if the session is kept from now on, all that it holds is written anew. */
     public void keepAll() {
+        assert loop().isInside();
         if (copied != null) {
             // the shared state says who keeps it
             return;
@@ -184,6 +187,7 @@ public final class Session implements LocalClient {
 
     /** This node is the primary of the inbox, with all that the session holds now. */
     public void lead(LedInbox inbox) {
+        assert loop().isInside();
         copied = new CopiedRecords(this);
         copied.begin(inbox);
         unreleased.toList().forEach(copied::unreleased);
@@ -195,6 +199,7 @@ public final class Session implements LocalClient {
 
     /** The copies have what the session is to hold; until it comes, messages are only held. */
     void awaitCopy() {
+        assert loop().isInside();
         outbound.forgetIds();
         copied = new CopiedRecords(this);
         records.clear();
@@ -202,6 +207,7 @@ public final class Session implements LocalClient {
 
     /** What another copy has is here. */
     public void restore(LedInbox inbox, List<StoredRecord> found) {
+        assert loop().isInside();
         outbound.restore(copied.restore(inbox, found));
         SessionShelf shelf = copied.takeShelf();
         if (shelf != null) {
@@ -244,6 +250,7 @@ public final class Session implements LocalClient {
 
     /** There is no cluster any more: the session is kept as any of this node. */
     public void keepAlone() {
+        assert loop().isInside();
         if (copied != null) {
             // nobody brings any more what it may still wait for
             transfer.arrived(Long.MAX_VALUE);
@@ -384,11 +391,13 @@ public final class Session implements LocalClient {
 
     /** How many subscriptions the client has after a change of them. */
     public void setSubscriptions(int count) {
+        assert loop().isInside();
         subscriptions = count;
     }
 
     /** The number of the next Subscribe or Unsubscribe. */
     public long nextCommandNumber() {
+        assert loop().isInside();
         return ++commandNumber;
     }
 
@@ -414,6 +423,7 @@ public final class Session implements LocalClient {
 
     @Override
     public void deliver(Message message, LocalSubscription subscription, SharedFrames shared) {
+        assert loop().isInside();
         SubscriptionOptions options = subscription.options();
         if (hasLeft && DirectTopics.is(message.topic())) {
             context.loop().execute(() -> context.delivery().route(message));
@@ -432,6 +442,7 @@ public final class Session implements LocalClient {
 
     @Override
     public void deliverShared(Message message, LocalSubscription subscription, Share share) {
+        assert loop().isInside();
         transfer.beginWaiting();
         SubscriptionOptions options = subscription.options();
         QoS qos = options.qos().min(message.qos());
@@ -456,6 +467,7 @@ public final class Session implements LocalClient {
 
     @Override
     public void deliverRetained(Message message, LocalSubscription subscription) {
+        assert loop().isInside();
         SubscriptionOptions options = subscription.options();
         if (!ended && options.retainHandling() != 2) {
             outbound.accept(message, options.qos().min(message.qos()), true, ids(options.subscriptionId()), null, null);
@@ -511,6 +523,7 @@ public final class Session implements LocalClient {
 
     @Override
     public void deliverMerged(Message message, SharedFrames shared) {
+        assert loop().isInside();
         int[] ids = mergedIds;
         mergedIds = null;
         if (isRepeated(message, null)) {
@@ -527,6 +540,7 @@ public final class Session implements LocalClient {
 
     @Override
     public void deliverOwed(Message message) {
+        assert loop().isInside();
         int[] ids = mergedIds;
         mergedIds = null;
         // what is offered to everybody is for a session with copies only if that can tell a repeat: the rest follows it
@@ -542,6 +556,7 @@ public final class Session implements LocalClient {
      * @param share the shared subscription by which it has come there, or null
      */
     public void deliverOwed(Message message, QoS qos, boolean retain, int[] ids, Share share) {
+        assert loop().isInside();
         transfer.beginWaiting();
         if (ended || !transfer.isNew(message)) {
             return;
@@ -560,6 +575,7 @@ public final class Session implements LocalClient {
 
     /** A claim of this client has been granted: whatever connection there was loses it [MQTT-3.1.4-2]. */
     public void takeOver(long newEpoch) {
+        assert loop().isInside();
         if (connection != null) {
             letGo().loseSession(ReasonCode.SESSION_TAKEN_OVER, "another connection uses the client id");
         }
@@ -570,6 +586,7 @@ public final class Session implements LocalClient {
     /** A client is connected to the session; what its CONNECT says is kept for operators. */
     public void attach(
             SessionConnection newConnection, ClientInfo newClient, Connect connect, boolean present, int keepAlive) {
+        assert loop().isInside();
         if (copied == null && !context.services().cluster().inboxes().begin(this)) {
             records.look();
         }
@@ -591,6 +608,7 @@ public final class Session implements LocalClient {
 
     /** What the session held is somewhere else now. */
     void empty() {
+        assert loop().isInside();
         ended = true;
         if (earlier != null) {
             earlier.end(Set.of());
@@ -601,6 +619,7 @@ public final class Session implements LocalClient {
     }
 
     void leave() {
+        assert loop().isInside();
         hasLeft = true;
         empty();
         context.services().registry().remove(this);
@@ -608,6 +627,7 @@ public final class Session implements LocalClient {
 
     /** The connection is gone and the session goes on without. */
     public void detach(String why) {
+        assert loop().isInside();
         connection = null;
         outbound.detach();
         disconnectedSeconds = nowSeconds();
@@ -616,6 +636,7 @@ public final class Session implements LocalClient {
 
     /** The session is over; a connection that it has is closed with a reason. */
     public void end(ReasonCode reason, String why) {
+        assert loop().isInside();
         if (ended) {
             return;
         }

@@ -192,6 +192,7 @@ public final class SessionTransfer {
 
     /** Calls back once nothing is awaited. */
     public void whenArrived(Runnable action) {
+        assert session.loop().isInside();
         beginWaiting();
         if (waiting == null) {
             action.run();
@@ -203,6 +204,7 @@ public final class SessionTransfer {
 
     /** Takes in what another node had of this session, what this node had too left out. */
     public void absorb(SessionContent content) {
+        assert session.loop().isInside();
         beginWaiting();
         if (!session.isEnded()) {
             content.unreleased().forEach(session.unreleased()::add);
@@ -212,6 +214,7 @@ public final class SessionTransfer {
 
     /** The old owner has sent everything, or will never. */
     public void arrived(long ofEpoch) {
+        assert session.loop().isInside();
         beginWaiting();
         if (waiting == null || ofEpoch < arrivalEpoch) {
             return;
@@ -226,11 +229,13 @@ public final class SessionTransfer {
 
     /** A connection of the session waits for other nodes to accept what it has published. */
     public void beginPublishing() {
+        assert session.loop().isInside();
         publishing++;
     }
 
     /** They have accepted everything that this connection has published. */
     public void endPublishing() {
+        assert session.loop().isInside();
         if (--publishing == 0 && whenPublished != null) {
             Runnable action = whenPublished;
             whenPublished = null;
@@ -240,6 +245,7 @@ public final class SessionTransfer {
 
     /** Calls back once other nodes have accepted what the session has published here: what it publishes elsewhere is later. */
     public void whenPublished(Runnable action) {
+        assert session.loop().isInside();
         if (publishing == 0) {
             action.run();
         } else {
@@ -251,6 +257,7 @@ public final class SessionTransfer {
 
     /** Another node has the client: a connection is closed, the content stays until it is sent. */
     public void freeze(String why) {
+        assert session.loop().isInside();
         SessionConnection old = session.letGo();
         if (old != null) {
             old.loseSession(ReasonCode.SESSION_TAKEN_OVER, why);
@@ -259,6 +266,7 @@ public final class SessionTransfer {
 
     /** Takes out everything that the next owner needs. */
     public SessionContent take() {
+        assert session.loop().isInside();
         SessionContent content = session.outbound().content(session.unreleased().toList());
         session.outbound().clear();
         return content;
@@ -268,6 +276,7 @@ public final class SessionTransfer {
 
     /** Gives all that the session holds, which stays; null if that does not fit into memory. */
     public void copy(Consumer<SessionContent> taker) {
+        assert session.loop().isInside();
         session.outbound()
                 .queue()
                 .bringBack(fits -> taker.accept(
@@ -276,18 +285,21 @@ public final class SessionTransfer {
 
     /** Holds this in the place of what {@link #copy} has just given. */
     public void replace(SessionContent content) {
+        assert session.loop().isInside();
         content.unreleased().forEach(session.unreleased()::add);
         session.outbound().replace(content);
     }
 
     /** The session goes on at another node, to which messages for its client alone are sent on. */
     public void leave() {
+        assert session.loop().isInside();
         freeze("the session goes on at another node");
         session.leave();
     }
 
     /** The content is somewhere else now. */
     public void discard() {
+        assert session.loop().isInside();
         numbers = null;
         session.empty();
     }

@@ -243,6 +243,11 @@ public final class TestNode implements AutoCloseable {
         onLoop(() -> nodeDelivery.on(loop()).offer(message, picked));
     }
 
+    /** Returns when the loop has done something. */
+    public void run(Runnable action) {
+        CompletableFuture.runAsync(action, loop()::execute).join();
+    }
+
     private <T> T onLoop(Supplier<T> action) {
         return CompletableFuture.supplyAsync(action, loop()::execute).join();
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
@@ -56,13 +57,18 @@ class CopiedEntryTest {
         try (NettyLoops loops = new NettyLoops(1, "nio")) {
             SessionLoop loop = loops.all().get(0);
             NodeJournal node = new NodeJournal();
-            LedInbox inbox = new CopyLoop(loop, node, new Alone()).take("c", new InboxPlace(1, 1, 1, List.of(1L)));
             List<Long> taken = new ArrayList<>();
-            KeptReleasedProto left =
-                    KeptReleasedProto.newBuilder().setPacketId(5).setNumber(77).build();
-            CopyRecord record = inbox.restore(new StoredRecord(1, KeptProto.getDefaultInstance(), false, null, 0));
-            CopiedEntry.released(inbox, new LoopJournal(node, loop, SessionLoop::execute), left, record, taken::add)
-                    .settle();
+            Runnable settle = () -> {
+                LedInbox inbox = new CopyLoop(loop, node, new Alone()).take("c", new InboxPlace(1, 1, 1, List.of(1L)));
+                KeptReleasedProto left = KeptReleasedProto.newBuilder()
+                        .setPacketId(5)
+                        .setNumber(77)
+                        .build();
+                CopyRecord record = inbox.restore(new StoredRecord(1, KeptProto.getDefaultInstance(), false, null, 0));
+                CopiedEntry.released(inbox, new LoopJournal(node, loop, SessionLoop::execute), left, record, taken::add)
+                        .settle();
+            };
+            CompletableFuture.runAsync(settle, loop::execute).join();
             assertThat(taken).containsExactly(77L);
         }
     }

@@ -113,6 +113,7 @@ final class DepartingSession implements Departures.Departure {
 
     @Override
     public void deliver(long turn, Message message) {
+        assert session.loop().isInside();
         if (!session.hasTaken(turn) && gather(turn, message)) {
             session.deliverMerged(message, null);
             sendLate();
@@ -121,6 +122,7 @@ final class DepartingSession implements Departures.Departure {
 
     @Override
     public void deliverOwed(long turn, Message message) {
+        assert session.loop().isInside();
         if (!session.hasTaken(turn) && gather(turn, message)) {
             session.deliverOwed(message);
             sendLate();
@@ -139,6 +141,7 @@ final class DepartingSession implements Departures.Departure {
 
     /** What has come after the whole was sent follows it. */
     void sendLate() {
+        assert session.loop().isInside();
         if (sent) {
             handovers.send(this, false);
         }
@@ -151,6 +154,7 @@ final class DepartingSession implements Departures.Departure {
 
     /** Closes the connection and begins to wait. */
     void begin(long timeoutMillis) {
+        assert session.loop().isInside();
         session.transfer().freeze("the client belongs to another node now");
         session.loop().schedule(() -> giveUp(false), timeoutMillis, TimeUnit.MILLISECONDS);
         session.loop().schedule(() -> giveUp(true), 2 * timeoutMillis, TimeUnit.MILLISECONDS);
@@ -162,12 +166,14 @@ final class DepartingSession implements Departures.Departure {
 
     /** A loop of this node has nothing more for it. */
     void ownBarrier() {
+        assert session.loop().isInside();
         barriers.own();
         proceed();
     }
 
     /** A loop of another node has nothing more for it. */
     void barrier(long node, int lane, int lanes) {
+        assert session.loop().isInside();
         barriers.of(node, lane, lanes);
         proceed();
         if (returns != null) {
@@ -180,6 +186,7 @@ final class DepartingSession implements Departures.Departure {
 
     /** A node is gone; what it still has for this session comes when it comes back, if it does. */
     void nodeGone(long node) {
+        assert session.loop().isInside();
         if (barriers.awaited().contains(node)) {
             absent.add(node);
         }
@@ -209,6 +216,7 @@ final class DepartingSession implements Departures.Departure {
 
     /** This node ends, or leaves the cluster: whoever has not answered yet is not waited for. */
     void hurry() {
+        assert session.loop().isInside();
         if (!taken) {
             giveUp(true);
         }
@@ -227,6 +235,7 @@ final class DepartingSession implements Departures.Departure {
 
     /** The new owner has everything: stays only if somebody may come back who does not know that the client has gone. */
     void taken(boolean mayStay) {
+        assert session.loop().isInside();
         taken = true;
         handovers.onTaken(this);
         if (absent.isEmpty() || !mayStay) {

@@ -169,6 +169,7 @@ final class InboxLoading {
 
     /** A part of an answer. */
     void take(long fromNode, ContentsProto part) {
+        assert session.loop().isInside();
         if (isDone || part.getTerm() != begun.term()) {
             return;
         }

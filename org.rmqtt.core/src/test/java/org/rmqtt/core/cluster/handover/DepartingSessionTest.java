@@ -81,33 +81,33 @@ class DepartingSessionTest {
 
     @Test
     void itGoesWhenAllHaveSaidThatTheyHaveNoMore() {
-        departing.barrier(2, 0, 1);
+        node.run(() -> departing.barrier(2, 0, 1));
         assertThat(isGone()).isFalse();
-        departing.barrier(3, 0, 1);
+        node.run(() -> departing.barrier(3, 0, 1));
         assertThat(isGone()).isTrue();
     }
 
     @Test
     void afterTheLimitItWaitsForItsNewOwnerOnly() {
-        loop.reach(LIMIT);
+        node.run(() -> loop.reach(LIMIT));
         assertThat(isGone()).isFalse();
-        departing.barrier(2, 0, 1);
+        node.run(() -> departing.barrier(2, 0, 1));
         assertThat(isGone()).isTrue();
     }
 
     @Test
     void itDoesNotWaitForItsNewOwnerForEver() {
-        departing.barrier(3, 0, 1);
-        loop.reach(2 * LIMIT - 1);
+        node.run(() -> departing.barrier(3, 0, 1));
+        node.run(() -> loop.reach(2 * LIMIT - 1));
         assertThat(isGone()).isFalse();
-        loop.reach(2 * LIMIT);
+        node.run(() -> loop.reach(2 * LIMIT));
         assertThat(isGone()).isTrue();
     }
 
     @Test
     void aNodeThatIsGoneHasNoMore() {
-        departing.nodeGone(3);
-        departing.nodeGone(2);
+        node.run(() -> departing.nodeGone(3));
+        node.run(() -> departing.nodeGone(2));
         assertThat(isGone()).isTrue();
     }
 }
