@@ -83,7 +83,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     private final StateObserver reaper;
     private final Heartbeat heartbeat;
     private final LogExchange exchange = new LogExchange(this);
-    private final Readiness readiness = new Readiness(this);
+    private final MemberReadiness readiness = new MemberReadiness(this);
     final ScheduledExecutorService thread;
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     private volatile CommandLog log;

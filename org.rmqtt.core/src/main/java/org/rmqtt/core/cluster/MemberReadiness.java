@@ -11,14 +11,14 @@ import org.slf4j.LoggerFactory;
  * Says when this node is what it is to be in the cluster: a member that has caught up and has the retained messages. Until
  * then clients would miss some, and whoever stops another node might take the last copies away.
  */
-final class Readiness {
-    private static final Logger LOG = LoggerFactory.getLogger(Readiness.class);
+final class MemberReadiness {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReadiness.class);
     private static final long POLL_MILLIS = 50;
 
     private final Cluster cluster;
     private volatile Supplier<String> plugIn = () -> "";
 
-    Readiness(Cluster cluster) {
+    MemberReadiness(Cluster cluster) {
         this.cluster = cluster;
     }
 

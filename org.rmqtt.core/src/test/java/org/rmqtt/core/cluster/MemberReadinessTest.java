@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.ClusterView;
 
 /** What operators read of a node that is not yet what it is to be. */
-class ReadinessTest {
+class MemberReadinessTest {
     private static ClusterView view(TestNode node) {
         return node.cluster.view().toCompletableFuture().join();
     }
