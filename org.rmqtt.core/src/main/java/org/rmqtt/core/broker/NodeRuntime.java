@@ -35,8 +35,8 @@ import org.rmqtt.core.cluster.GivingUp;
 import org.rmqtt.core.cluster.RouteScan;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
-import org.rmqtt.core.hook.Hooks;
 import org.rmqtt.core.peer.Streams;
+import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
@@ -62,10 +62,10 @@ final class NodeRuntime implements BrokerRuntime {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
             Hooks hooks = broker.hooks();
-            done.complete(broker.route(
-                    message.origin().kind() == Origin.Kind.ADMIN
-                            ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
-                            : message));
+            Message addressed = message.origin().kind() == Origin.Kind.ADMIN
+                    ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
+                    : message;
+            done.complete(broker.route(addressed).hasSubscribers());
         });
         return done;
     }

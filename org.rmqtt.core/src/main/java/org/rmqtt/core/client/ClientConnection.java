@@ -179,7 +179,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** Tells listeners and the log of a request that is refused. */
     void denied(Authorization.Request request, Permission permission) {
         String reason = Objects.requireNonNullElse(permission.verdict().reason(), "an authoriser said no");
-        context.news().denied(client, request.action(), request.topic(), reason);
+        context.clientEvents().denied(client, request.action(), request.topic(), reason);
         if (nodeAccess().mayLog(context.loop())) {
             String topic = request.topic().substring(0, Math.min(request.topic().length(), LOGGED_TOPIC_CHARS));
             LOG.atInfo()
@@ -196,6 +196,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** The client may not stay; its session does. */
     void expel(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         LOG.atInfo()
                 .addKeyValue(CLIENT_ID, name())
                 .log("client {} at {} is disconnected: {}", name(), remote(), detail);
@@ -216,6 +217,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onPacket(MqttPacket packet) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             onConnectedPacket(packet);
             if (!connection.isWritable()) {
@@ -228,6 +230,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Stops reading for a reason; it goes on when no reason is left. */
     void hold(Hold reason) {
+        assert connection.loop().isInside();
         if (isOpen()) {
             holds |= reason.bit();
             connection.pauseReading();
@@ -235,6 +238,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     void release(Hold reason) {
+        assert connection.loop().isInside();
         boolean held = (holds & reason.bit()) != 0;
         holds &= ~reason.bit();
         if (held && holds == 0 && isOpen()) {
@@ -317,6 +321,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onWritable() {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             session.outbound().drain();
             if (connection.isWritable()) {
@@ -327,6 +332,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onClosed(Throwable cause) {
+        assert connection.loop().isInside();
         if (authorization != null) {
             authorization.close();
         }
@@ -383,6 +389,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** The broker disconnects the client, with the session going on. */
     void disconnect(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             leave(true, sessionExpirySeconds, reason, detail);
             closeWith(reason, detail);
@@ -391,6 +398,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void loseSession(ReasonCode reason, String detail) {
+        assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             LOG.atInfo()
                     .addKeyValue(CLIENT_ID, name())
@@ -439,7 +447,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         memory().add(Holder.WILLS, -willBytes);
         state = State.CLOSED;
         contexts.connections(context.loop()).remove(this);
-        context.news().disconnected(client, reason, detail);
+        context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("client {} at {} has left: {}", name(), remote(), detail);
     }
 
@@ -500,6 +508,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** Once a second. */
     void tick(long nowNanos, long nowMillis) {
+        assert connection.loop().isInside();
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
         } else {

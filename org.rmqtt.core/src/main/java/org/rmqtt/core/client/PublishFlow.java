@@ -23,11 +23,12 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Keeping;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.hook.Hooks;
-import org.rmqtt.core.hook.Ranked;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 
@@ -300,10 +301,11 @@ final class PublishFlow {
     private void waitFor(
             Interception.Later later, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
         client.hold(Hold.ANSWER);
-        Later.on(context.loop(), later.stage(), answer -> settle(answer, incoming, interceptors, asked), failure -> {
-            context.services().hooks().failed(interceptors[asked].name(), failure);
-            settle(Interception.PROCEED, incoming, interceptors, asked);
-        });
+        PluginAnswers.on(
+                context.loop(), later.stage(), answer -> settle(answer, incoming, interceptors, asked), failure -> {
+                    context.services().hooks().failed(interceptors[asked].name(), failure);
+                    settle(Interception.PROCEED, incoming, interceptors, asked);
+                });
     }
 
     private void settle(
@@ -425,15 +427,12 @@ final class PublishFlow {
             chosen = session.records().picked(packetId);
             context.delivery().follow(chosen);
         }
-        boolean any = context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
-        if (qos == QoS.EXACTLY_ONCE) {
-            List<SharedPick> picked = context.delivery().takePicked();
-            if (!picked.equals(chosen)) {
-                session.records().picked(packetId, picked);
-            }
+        Routed routed = context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
+        if (qos == QoS.EXACTLY_ONCE && !routed.picked().equals(chosen)) {
+            session.records().picked(packetId, routed.picked());
         }
-        ReasonCode reason = any || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
-        Ticket ticket = context.delivery().ticket();
+        ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
+        Ticket ticket = routed.ticket();
         if (qos != QoS.AT_MOST_ONCE && message.retain()) {
             ticket = keeping.awaitJournal(ticket);
         }
@@ -485,7 +484,7 @@ final class PublishFlow {
 
     private void refuse(Incoming incoming, Interception.Refuse refusal) {
         if (refusal.disconnect()) {
-            context.news().dropped(session, incoming.message(), DropReason.REFUSED);
+            context.clientEvents().dropped(session, incoming.message(), DropReason.REFUSED);
             client.disconnect(refusal.reason(), refusal.reasonString());
         } else {
             refuse(incoming, refusal.reason(), refusal.reasonString());
@@ -495,7 +494,7 @@ final class PublishFlow {
     /** MQTT 3 has no way to say no: the client gets its acknowledgement and the message goes nowhere [MQTT-3.3.5-2]. */
     private void refuse(Incoming incoming, ReasonCode reason, String detail) {
         context.counters().add(Counter.PUBLISH_ERROR);
-        context.news().dropped(session, incoming.message(), DropReason.REFUSED);
+        context.clientEvents().dropped(session, incoming.message(), DropReason.REFUSED);
         if (incoming.qos() == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(incoming.packetId());

@@ -74,10 +74,10 @@ public final class LaneSet implements Forwarder {
     private final Rerouting rerouting;
     private final KeptPicks kept;
     private final PickReports reports = new PickReports(this);
-    private final Intake intake;
+    private final ItemIntake intake;
 
     /** What commands have changed, in their order; the rest of the one that the loop has come to is in the next three. */
-    private final Queue<News> news = new ConcurrentLinkedQueue<>();
+    private final Queue<Moves> untold = new ConcurrentLinkedQueue<>();
 
     private final Queue<MovedClient> moved = new ArrayDeque<>();
     private final Queue<GoneNode> gone = new ArrayDeque<>();
@@ -89,7 +89,7 @@ public final class LaneSet implements Forwarder {
     private boolean flushScheduled;
 
     /** What one command has changed: a life of a node ends behind its clients. */
-    private record News(List<MovedClient> moved, List<GoneNode> gone) {}
+    private record Moves(List<MovedClient> moved, List<GoneNode> gone) {}
 
     /**
      * A life of a node that is over.
@@ -104,7 +104,7 @@ public final class LaneSet implements Forwarder {
         this.counters = counters;
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(counters);
-        this.intake = new Intake(this, rerouting, hub, counters);
+        this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
     SessionLoop loop() {
@@ -116,7 +116,7 @@ public final class LaneSet implements Forwarder {
         return delivery;
     }
 
-    Intake intake() {
+    ItemIntake intake() {
         return intake;
     }
 
@@ -207,6 +207,7 @@ public final class LaneSet implements Forwarder {
 
     /** Sends something that is no message; it is not dropped when the lane is full. */
     public void send(long nodeId, ItemProto item, Ticket ticket, Runnable onGone) {
+        assert loop().isInside();
         NodeRef peer = hub.peer(nodeId);
         if (peer != null) {
             add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null, null, ticket, onGone));
@@ -221,6 +222,7 @@ public final class LaneSet implements Forwarder {
      * @param taken as in {@code CopyLink}
      */
     public void sendCopies(long nodeId, CopiesProto changes, long index, LongConsumer taken) {
+        assert loop().isInside();
         sendAside(
                 copies,
                 PeerHub.COPY_LANES,
@@ -235,6 +237,7 @@ public final class LaneSet implements Forwarder {
      * @param taken as for copies; not called if the node goes before
      */
     public void sendContents(long nodeId, ItemProto item, LongConsumer taken) {
+        assert loop().isInside();
         sendAside(contents, PeerHub.CONTENT_LANES, nodeId, item, taken);
     }
 
@@ -284,7 +287,7 @@ public final class LaneSet implements Forwarder {
     /** The life of another node that this loop sends to, by the last one that is known; null for null. */
     private NodeRef lifeOf(NodeRef peer) {
         // a life that is over: onGone comes to this loop after what was routed by the old table
-        for (News each : news) {
+        for (Moves each : untold) {
             for (GoneNode next : each.gone()) {
                 if (peer != null && next.node().id() == peer.id()) {
                     return next.node();
@@ -367,6 +370,7 @@ public final class LaneSet implements Forwarder {
     }
 
     private void add(OutLane lane, Outgoing item) {
+        assert loop().isInside();
         if (item.ticket() != null) {
             item.ticket().add();
         }
@@ -441,6 +445,7 @@ public final class LaneSet implements Forwarder {
     // ---- news of lanes
 
     void onReady(long nodeId, int number, boolean opened) {
+        assert loop().isInside();
         OutLane lane = lanes(number).get(nodeId);
         if (lane != null) {
             if (opened) {
@@ -453,6 +458,7 @@ public final class LaneSet implements Forwarder {
 
     /** A node has accepted the items of a stream up to a number; one that is back may still say so of the stream before. */
     void onAcknowledged(NodeRef peer, int number, Frame frame) {
+        assert loop().isInside();
         if (hub.applied() < frame.applied) {
             // the node may have left out a client that has gone elsewhere, which is still to be seen here
             hub.whenApplied(frame.applied, loop(), () -> onAcknowledged(peer, number, frame));
@@ -473,6 +479,7 @@ public final class LaneSet implements Forwarder {
     }
 
     void tick() {
+        assert loop().isInside();
         long now = System.nanoTime();
         for (Map<Long, OutLane> lanes : List.of(copies, contents, out)) {
             lanes.values().forEach(lane -> lane.tick(now, hub.settings().suspectNanos()));
@@ -505,7 +512,7 @@ public final class LaneSet implements Forwarder {
      * anything is routed by the new table.
      */
     void changed(List<MovedClient> clients, List<GoneNode> nodes) {
-        news.add(new News(clients, nodes));
+        untold.add(new Moves(clients, nodes));
         loop().execute(this::catchUp);
     }
 
@@ -521,8 +528,8 @@ public final class LaneSet implements Forwarder {
             } else if (!gone.isEmpty()) {
                 GoneNode next = gone.poll();
                 onGone(next.node(), next.how(), next.index(), next.up());
-            } else if (!news.isEmpty()) {
-                begin(news.poll());
+            } else if (!untold.isEmpty()) {
+                begin(untold.poll());
             } else if (!replaced.isEmpty()) {
                 routeAgain(replaced.remove(replaced.keySet().iterator().next()));
             } else {
@@ -532,7 +539,7 @@ public final class LaneSet implements Forwarder {
         }
     }
 
-    private void begin(News next) {
+    private void begin(Moves next) {
         for (GoneNode each : next.gone()) {
             OutLane lane = out.get(each.node().id());
             if (each.how() != Gone.LEFT && lane != null && lane.peer().equals(each.node())) {
@@ -592,6 +599,7 @@ public final class LaneSet implements Forwarder {
 
     /** There is no cluster any more: nobody waits for other nodes. */
     void end() {
+        assert loop().isInside();
         out.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
         out.clear();
         replaced.values().forEach(lane -> lane.end().forEach(Outgoing::settle));
@@ -607,6 +615,7 @@ public final class LaneSet implements Forwarder {
     // ---- receiving
 
     void onFrame(long node, int lane, Frame frame) {
+        assert loop().isInside();
         in.computeIfAbsent(node << PeerHub.LANE_BITS | lane, key -> new InLane(node, lane, this, hub))
                 .onFrame(frame);
     }

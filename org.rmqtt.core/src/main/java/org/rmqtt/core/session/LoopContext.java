@@ -4,6 +4,7 @@ import java.util.List;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
@@ -12,24 +13,24 @@ import org.rmqtt.core.retain.RetainedMessages;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {
-    private final Services services;
+    private final SessionServices services;
     private final SessionLoop loop;
     private final LoopDelivery delivery;
     private final Counters.Page counters;
-    private final News news;
+    private final ClientEvents clientEvents;
     private final Turns turns = new Turns();
 
     /** The context of one loop. */
-    public LoopContext(Services services, SessionLoop loop, LoopDelivery delivery, Counters.Page counters) {
+    public LoopContext(SessionServices services, SessionLoop loop, LoopDelivery delivery, Counters.Page counters) {
         this.services = services;
         this.loop = loop;
         this.delivery = delivery;
         this.counters = counters;
-        this.news = new News(services, counters);
+        this.clientEvents = new ClientEvents(services, counters);
     }
 
     /** What all sessions use of the broker. */
-    public Services services() {
+    public SessionServices services() {
         return services;
     }
 
@@ -49,8 +50,8 @@ public final class LoopContext {
     }
 
     /** Tells listeners what happens on this loop. */
-    public News news() {
-        return news;
+    public ClientEvents clientEvents() {
+        return clientEvents;
     }
 
     /** Who may write messages anew that are not in memory. */
@@ -63,19 +64,20 @@ public final class LoopContext {
      *
      * @param published the message, which gets a number if it has none
      * @param packetId the packet identifier of its PUBLISH, or 0
-     * @return whether anybody subscribes to it
      */
-    public boolean route(Message published, int packetId) {
+    public Routed route(Message published, int packetId) {
+        assert loop.isInside();
         // what is retained is known again by its number
         Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
         retain(message);
-        boolean any = delivery.route(message);
-        news.published(message, packetId, any);
-        return any;
+        Routed routed = delivery.route(message);
+        clientEvents.published(message, packetId, routed.hasSubscribers());
+        return routed;
     }
 
     /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */
     public Ticket offer(Message message, List<SharedPick> picked) {
+        assert loop.isInside();
         retain(message);
         return delivery.offer(message, picked);
     }

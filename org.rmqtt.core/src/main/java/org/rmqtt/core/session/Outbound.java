@@ -22,7 +22,7 @@ import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.core.copies.CopiedEntry;
 import org.rmqtt.core.journal.Kept;
 import org.rmqtt.core.journal.KeptEntry;
-import org.rmqtt.core.journal.Shelf;
+import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.journal.StoredContent;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -97,8 +97,8 @@ public final class Outbound {
         return session.records();
     }
 
-    private News news() {
-        return session.context().news();
+    private ClientEvents clientEvents() {
+        return session.context().clientEvents();
     }
 
     SessionMemory memory() {
@@ -245,7 +245,7 @@ public final class Outbound {
         Message shown = feed == null ? session.shown(message) : message;
         if (!connection.publish(
                 shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
-            news().dropped(session, message, DropReason.TOO_LARGE);
+            clientEvents().dropped(session, message, DropReason.TOO_LARGE);
             SharedCopies.settled(session, share);
             settle(kept);
             return false;
@@ -265,7 +265,7 @@ public final class Outbound {
                 memory.fills(message);
             }
         }
-        news().delivered(session, message, qos, retain, packetId);
+        clientEvents().delivered(session, message, qos, retain, packetId);
         if (qos != QoS.AT_LEAST_ONCE) {
             // with QoS 2 nobody else may have it from now on [MQTT5-4.8.2-5]
             SharedCopies.settled(session, share);
@@ -278,7 +278,7 @@ public final class Outbound {
             drop(entry, DropReason.QUEUE_FULL);
         } else if (line.add(entry)) {
             // what is held back comes here again
-            news().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
+            clientEvents().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
         }
     }
 
@@ -288,29 +288,30 @@ public final class Outbound {
 
     /** Whether somebody has to know which message is dropped. */
     boolean asksForDropped() {
-        return debt != null || news().wantsDropped();
+        return debt != null || clientEvents().wantsDropped();
     }
 
     /** Others need the memory that this session has beyond its part. */
     void shed() {
+        assert session.loop().isInside();
         queue.shed();
     }
 
     /** There is no memory for a message. */
     void dropForMemory(Queued entry) {
-        news().droppedForMemory(session, entry.message());
+        clientEvents().droppedForMemory(session, entry.message());
         missed(entry);
     }
 
     /** A message does not reach the client. */
     void drop(Queued entry, DropReason reason) {
-        news().dropped(session, entry.message(), reason);
+        clientEvents().dropped(session, entry.message(), reason);
         missed(entry);
     }
 
     /** Messages that only the journal had do not reach the client. */
     void droppedUnread(int count) {
-        news().droppedUnread(session, DropReason.QUEUE_FULL, count);
+        clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, count);
         if (feed != null) {
             feed.dropped(count);
         }
@@ -341,6 +342,7 @@ public final class Outbound {
 
     /** Writes what waits, in order, as far as the client takes it. */
     public void drain() {
+        assert session.loop().isInside();
         if (feed == null || feed.prune()) {
             write();
         }
@@ -407,10 +409,12 @@ public final class Outbound {
 
     /** Retained messages for a new subscription; they go out as the client takes them, after those before them. */
     public void replay(List<Message> found, SubscriptionOptions options) {
+        assert session.loop().isInside();
         replay(new RetainedReplay(session.context().services().retained(), found, options));
     }
 
     void replay(RetainedReplay next) {
+        assert session.loop().isInside();
         if (debt == null) {
             debt = new RetainedDebt(session);
         }
@@ -535,12 +539,13 @@ public final class Outbound {
             SharedCopies.withheld(session, inflight.message, inflight.qos, inflight.share);
         } else {
             SharedCopies.settled(session, inflight.share);
-            news().dropped(session, inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
+            clientEvents().dropped(session, inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
         }
     }
 
     /** MQTT 3 only: sends again what has not been acknowledged for long, as RMQTT does. */
     public void retry(long nowNanos) {
+        assert session.loop().isInside();
         if (retryNanos == 0 || window.size() == 0 || connection == null || resend != null) {
             return;
         }
@@ -596,7 +601,7 @@ public final class Outbound {
         } else {
             if (inflight.state == InflightState.SENT) {
                 inflight.state = InflightState.RELEASED;
-                news().acked(session, inflight);
+                clientEvents().acked(session, inflight);
                 memory.settled(inflight);
                 inflight.message = null;
                 if (inflight.kept != null) {
@@ -651,7 +656,7 @@ public final class Outbound {
             quota++;
         }
         if (acknowledged) {
-            news().acked(session, inflight);
+            clientEvents().acked(session, inflight);
         }
         if (!queue.isEmpty() || resend != null || debt != null) {
             drain();
@@ -672,6 +677,7 @@ public final class Outbound {
 
     /** Brings back what was kept of the session; before the first connection. */
     void restore(StoredContent content) {
+        assert session.loop().isInside();
         List<Inflight> underWay = new ArrayList<>();
         int lastId = 0;
         for (Kept released : content.released()) {
@@ -720,14 +726,15 @@ public final class Outbound {
             // who has read the journal has seen to it that there is room; others may follow this one
             queue.put(entry);
             queue.trim();
-            news().queued(session, entry.message(), entry.qos(), queue.size());
+            clientEvents().queued(session, entry.message(), entry.qos(), queue.size());
         } else {
             enqueue(queue, entry);
         }
     }
 
     /** The same for newer messages, which only the journal has; the last of them has this packet identifier. */
-    void restore(Shelf shelf, int lastPacketId) {
+    void restore(SessionShelf shelf, int lastPacketId) {
+        assert session.loop().isInside();
         queue.put(shelf);
         window.restore(List.of(), lastPacketId);
         queue.trim();
@@ -806,6 +813,7 @@ public final class Outbound {
 
     /** What comes from now on waits behind what the old owner is going to send. */
     void hold() {
+        assert session.loop().isInside();
         if (held == null) {
             held = new ClientQueue(this, false);
             owed = new ClientQueue(this, false);
@@ -815,6 +823,7 @@ public final class Outbound {
 
     /** Nothing more comes from the old owner. */
     void release() {
+        assert session.loop().isInside();
         if (held != null) {
             List<ClientQueue> lines = List.of(owed, held);
             held = null;
@@ -846,6 +855,7 @@ public final class Outbound {
 
     /** Takes in what another node had; packet identifiers are kept only if this session has none of its own. */
     void absorb(SessionContent content, boolean arriving) {
+        assert session.loop().isInside();
         boolean keepIds = arriving && !ownIds;
         maxQueue = Math.max(maxQueue, content.maxQueue());
         content.waiting(!keepIds).forEach(entry -> enqueue(queue, entry));
@@ -861,6 +871,7 @@ public final class Outbound {
 
     /** Holds this in the place of what it has, and keeps it; no client has been here. */
     void replace(SessionContent content) {
+        assert session.loop().isInside();
         List<Kept> before = new ArrayList<>();
         queue.forEach(each -> before.add(each.kept()));
         queue.clear();
@@ -873,6 +884,7 @@ public final class Outbound {
 
     /** What there was is at another node now, or nowhere. */
     void clear() {
+        assert session.loop().isInside();
         detach();
         SharedCopies.settled(session, window.inOrder(), queue);
         settleAll();
@@ -892,6 +904,7 @@ public final class Outbound {
      * @param hasContent false if the session still waits for it: whoever sent what came meanwhile sends it to that node, too
      */
     void surrender(boolean hasContent) {
+        assert session.loop().isInside();
         if (held != null) {
             for (ClientQueue line : List.of(owed, held)) {
                 line.forEach(each -> {
@@ -950,6 +963,7 @@ public final class Outbound {
      * @param held null if the session had no copies
      */
     void passOn(Message message, Kept held, Share share) {
+        assert session.loop().isInside();
         if (held == null) {
             SharedCopies.passOn(session, message, message.qos(), share);
         } else {
