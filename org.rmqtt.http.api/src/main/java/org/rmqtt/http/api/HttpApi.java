@@ -33,10 +33,7 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.MetaTypeService;
-import org.osgi.service.metatype.annotations.AttributeDefinition;
-import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
-import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.access.Bans;
 import org.rmqtt.api.access.Users;
@@ -46,7 +43,6 @@ import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.operation.AlarmListener;
@@ -54,65 +50,55 @@ import org.rmqtt.api.operation.Alarms;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.http.api.endpoints.AccessEndpoints;
+import org.rmqtt.http.api.endpoints.BackupArchive;
+import org.rmqtt.http.api.endpoints.ClientEndpoints;
+import org.rmqtt.http.api.endpoints.DeliveryEndpoints;
+import org.rmqtt.http.api.endpoints.DiagnosticArchive;
+import org.rmqtt.http.api.endpoints.Endpoints;
+import org.rmqtt.http.api.endpoints.MqttEndpoints;
+import org.rmqtt.http.api.endpoints.PluginForms;
+import org.rmqtt.http.api.endpoints.SessionSearch;
+import org.rmqtt.http.api.endpoints.TokenEndpoints;
+import org.rmqtt.http.api.figures.HeapAndLatency;
+import org.rmqtt.http.api.figures.History;
+import org.rmqtt.http.api.figures.JvmFigures;
+import org.rmqtt.http.api.figures.NodeFigures;
+import org.rmqtt.http.api.figures.TaskFigures;
+import org.rmqtt.http.api.http.ApiConfig;
+import org.rmqtt.http.api.http.ApiServlet;
+import org.rmqtt.http.api.http.ApiSettings;
+import org.rmqtt.http.api.http.Audit;
+import org.rmqtt.http.api.http.DashboardServlet;
+import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.RecentRows;
+import org.rmqtt.http.api.http.Tokens;
+import org.rmqtt.http.api.node.AccessActions;
+import org.rmqtt.http.api.node.BridgeActions;
+import org.rmqtt.http.api.node.Health;
+import org.rmqtt.http.api.node.NodeActions;
+import org.rmqtt.http.api.node.NodeFacts;
+import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.http.api.node.PluginActions;
+import org.rmqtt.http.api.watch.AlarmBoard;
+import org.rmqtt.http.api.watch.ClientErrors;
+import org.rmqtt.http.api.watch.DropWatch;
+import org.rmqtt.http.api.watch.Finding;
+import org.rmqtt.http.api.watch.HealthChecks;
+import org.rmqtt.http.api.watch.NodeWatch;
+import org.rmqtt.http.api.watch.PeerWatch;
+import org.rmqtt.http.api.watch.Traces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** RMQTT's plug-in {@code rmqtt-http-api}, on the HTTP server that the web console has too. */
 @Component(name = "org.rmqtt.http.api", service = ConfigurationListener.class, immediate = true)
-@Designate(ocd = HttpApi.Config.class)
+@Designate(ocd = ApiConfig.class)
 public final class HttpApi implements ConfigurationListener {
     private static final Logger LOG = LoggerFactory.getLogger(HttpApi.class);
-    /** RMQTT's name of the plug-in. */
-    static final String NAME = "rmqtt-http-api";
-
     private static final long WATCH_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long STARTING_MILLIS = 60_000;
     private static final String HTTP_PID = "org.apache.felix.http";
-
-    /** RMQTT's keys of {@code rmqtt-http-api.toml}. */
-    @ObjectClassDefinition(name = "RMQTT HTTP API", description = "The API and the dashboard. All live.")
-    public @interface Config {
-        /** What callers show. */
-        @AttributeDefinition(
-                name = "Token",
-                description = "What callers show as Authorization: Bearer <token>. Empty: nothing, and then only the"
-                        + " loopback address is served.",
-                type = AttributeType.PASSWORD)
-        @Takes
-        String http__bearer__token() default "";
-
-        /** How many rows. */
-        @AttributeDefinition(name = "Rows of an answer", description = "At least 1.")
-        @Takes(from = "1")
-        int max__row__limit() default 10_000;
-
-        /** How large a body may be. */
-        @AttributeDefinition(name = "Size of a body", description = "A size from 1KB to 256MB.")
-        @Takes(value = Takes.Form.SIZE, from = "1KB", to = "256MB")
-        String max__body__size() default "2MB";
-
-        /** Whether each request is logged. */
-        @AttributeDefinition(name = "Request log", description = "A line for each request; changes have one anyway.")
-        @Takes
-        boolean http__request__log() default false;
-
-        /** How often figures are looked at. */
-        @AttributeDefinition(name = "Sample interval", description = "A duration of at least 1s.")
-        @Takes(value = Takes.Form.DURATION, from = "1s", to = "31d")
-        String metrics__sample__interval() default "5s";
-
-        /** How long the past is kept. */
-        @AttributeDefinition(name = "History", description = "A duration from 1m to 31d.")
-        @Takes(value = Takes.Form.DURATION, from = "1m", to = "31d")
-        String history__retention() default "7d";
-
-        /** How long messages live. */
-        @AttributeDefinition(
-                name = "Message expiry",
-                description = "A duration; for messages that are published without a lifetime. 0: for ever.")
-        @Takes(value = Takes.Form.DURATION, from = "0", to = "31d")
-        String message__expiry__interval() default "5m";
-    }
 
     private final BundleContext context;
     private final BrokerRuntime runtime;
@@ -128,8 +114,8 @@ public final class HttpApi implements ConfigurationListener {
     private final JvmFigures jvm;
     private final NodeFigures figures;
     private final History history;
-    private final HeapAndLatency moments = new HeapAndLatency();
-    private final NodeQueries fleet;
+    private final HeapAndLatency heapAndLatency = new HeapAndLatency();
+    private final NodeQueries queries;
     private final Endpoints endpoints;
     private final List<ServiceRegistration<Servlet>> servlets = new ArrayList<>();
     private final Health health;
@@ -185,7 +171,7 @@ public final class HttpApi implements ConfigurationListener {
                 new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(runtime, () -> listeners, readiness, data);
-        TaskFigures internals = new TaskFigures(figures, executor);
+        TaskFigures tasks = new TaskFigures(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(
                 runtime,
@@ -198,30 +184,30 @@ public final class HttpApi implements ConfigurationListener {
                 health,
                 () -> listeners,
                 this::drain,
-                internals);
-        fleet = new NodeQueries(runtime.nodeId(), actions::run, internals);
+                tasks);
+        queries = new NodeQueries(runtime.nodeId(), actions::run, tasks);
         endpoints = new Endpoints(
-                fleet,
-                new ClientEndpoints(fleet, runtime),
-                new MqttEndpoints(fleet, runtime, () -> settings.expirySeconds()),
-                new AccessEndpoints(fleet, runtime, access, () -> bans));
+                queries,
+                new ClientEndpoints(queries, runtime),
+                new MqttEndpoints(queries, runtime, () -> settings.expirySeconds()),
+                new AccessEndpoints(queries, runtime, access, () -> bans));
         List<Endpoint> all = endpoints.all();
         RecentRows changes = new RecentRows(data.resolve("http-api-audit"));
         audit = new Audit(runtime.nodeId(), changes);
-        new TokenEndpoints(fleet, tokens, changes).addTo(all);
+        new TokenEndpoints(queries, tokens, changes).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
                 findings(registry, data),
                 new RecentRows(data.resolve("http-api-alarms")),
                 () -> alarmListeners);
-        alarms.addTo(all, fleet);
-        traces = new Traces(context, fleet, runtime);
+        alarms.addTo(all, queries);
+        traces = new Traces(context, queries, runtime);
         traces.addTo(all);
         ClientErrors errors = new ClientErrors();
-        new SessionSearch(fleet, runtime, executor).addTo(all);
-        new DeliveryEndpoints(fleet, runtime, access, errors, executor).addTo(all);
-        new PluginForms(context, fleet, keys, () -> metatypes).addTo(all);
-        new DiagnosticArchive(context, fleet, configurations).addTo(all);
+        new SessionSearch(queries, runtime, executor).addTo(all);
+        new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
+        new PluginForms(context, queries, keys, () -> metatypes).addTo(all);
+        new DiagnosticArchive(context, queries, configurations).addTo(all);
         new BackupArchive(runtime.nodeId(), data.resolve("http-api-backup"), () -> backups).addTo(all);
         services.add(context.registerService(Alarms.class, alarms, null));
         services.add(context.registerService(
@@ -233,7 +219,7 @@ public final class HttpApi implements ConfigurationListener {
 
     private Supplier<List<Finding>> findings(PluginRegistry registry, Path data) {
         NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
-        PeerWatch peers = new PeerWatch(fleet, tokens);
+        PeerWatch peers = new PeerWatch(queries, tokens);
         DropWatch drops = new DropWatch(
                 System.currentTimeMillis(),
                 runtime.counters(),
@@ -323,7 +309,7 @@ public final class HttpApi implements ConfigurationListener {
     private void sample() {
         try {
             HistogramView latency = runtime.histograms().get("delivery_latency");
-            history.add(moments.with(figures.stats(), latency), figures.metrics());
+            history.add(heapAndLatency.with(figures.stats(), latency), figures.metrics());
         } catch (RuntimeException e) {
             LOG.warn("the figures could not be looked at", e);
         }
@@ -381,7 +367,7 @@ public final class HttpApi implements ConfigurationListener {
     synchronized void deactivate() {
         closed = true;
         close();
-        fleet.use(null);
+        queries.use(null);
         services.forEach(ServiceRegistration::unregister);
         traces.close();
         executor.shutdownNow();
@@ -396,11 +382,11 @@ public final class HttpApi implements ConfigurationListener {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void setNetwork(PeerNetwork network) {
-        fleet.use(network);
+        queries.use(network);
     }
 
     void unsetNetwork(PeerNetwork network) {
-        fleet.leave(network);
+        queries.leave(network);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

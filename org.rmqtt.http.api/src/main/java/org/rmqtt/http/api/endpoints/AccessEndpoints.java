@@ -1,0 +1,184 @@
+package org.rmqtt.http.api.endpoints;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.rmqtt.api.access.Ban;
+import org.rmqtt.api.access.Bans;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Body;
+import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Reply;
+import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.AccessActions;
+import org.rmqtt.http.api.node.EachNode;
+import org.rmqtt.http.api.node.NodeQueries;
+
+/** Users, rules and bans. */
+public final class AccessEndpoints {
+    private static final List<String> BAN = List.of("kind", "value", "duration", "reason");
+    private static final List<String> USER = List.of("username", "password");
+    private static final List<String> CHECK =
+            List.of("clientid", "username", "ipaddr", "action", "topic", "qos", "retain");
+    private static final List<String> RULES = List.of("rules");
+
+    private final NodeQueries queries;
+    private final BrokerRuntime runtime;
+    private final AccessActions actions;
+    private final Supplier<Bans> bans;
+
+    /** The bans are null while no plug-in keeps them. */
+    public AccessEndpoints(NodeQueries queries, BrokerRuntime runtime, AccessActions actions, Supplier<Bans> bans) {
+        this.queries = queries;
+        this.runtime = runtime;
+        this.actions = actions;
+        this.bans = bans;
+    }
+
+    void addTo(List<Endpoint> all) {
+        all.add(new Endpoint(
+                "GET",
+                "/users",
+                "get_users",
+                "The users of this node's password file",
+                List.of("_limit", "_like_username"),
+                this::users));
+        all.add(new Endpoint(
+                "PUT",
+                "/users",
+                "set_user",
+                "Adds a user on all nodes, or gives it a new password",
+                List.of(),
+                this::setUser));
+        all.add(new Endpoint(
+                "DELETE",
+                "/users",
+                "remove_user",
+                "Removes a user on all nodes",
+                List.of("username"),
+                request -> onAll("user.set", Json.of("username", request.asked("username")))));
+        all.add(new Endpoint(
+                "GET",
+                "/acl",
+                "get_acl",
+                "The settings of rmqtt-acl on this node; passwords are not shown",
+                List.of(),
+                request -> Endpoints.json(queries.ask(queries.self(), "plugin.config", ofAcl()))));
+        all.add(new Endpoint(
+                "PUT", "/acl", "set_acl", "Replaces the rules of rmqtt-acl on all nodes", List.of(), this::setRules));
+        all.add(new Endpoint(
+                "POST",
+                "/acl/check",
+                "check_acl",
+                "Whether a client may publish or subscribe, and why",
+                List.of(),
+                this::check));
+        all.add(new Endpoint(
+                "GET",
+                "/bans",
+                "get_bans",
+                "The bans that hold now, the newest first",
+                List.of("_limit", "_like_value"),
+                this::bans));
+        all.add(new Endpoint(
+                "POST",
+                "/bans",
+                "add_ban",
+                "Bans a client id, a user name, an address or a network",
+                List.of(),
+                this::ban));
+        all.add(new Endpoint("DELETE", "/bans", "lift_ban", "Lifts a ban", List.of("kind", "value"), this::lift));
+    }
+
+    private static JsonObject ofAcl() {
+        return Json.of("plugin", "rmqtt-acl");
+    }
+
+    private CompletionStage<Reply> onAll(String what, JsonObject with) {
+        return new EachNode(queries).change(queries.nodes(), node -> queries.ask(node, what, with));
+    }
+
+    private CompletionStage<Reply> users(Request request) {
+        String part = Objects.requireNonNullElse(request.text("_like_username"), "");
+        return Endpoints.done(Json.array(actions.allUsers().entrySet().stream()
+                .filter(user -> user.getKey().contains(part))
+                .limit(request.limit())
+                .map(user -> {
+                    JsonObject row = Json.of("username", user.getKey());
+                    row.addProperty("algorithm", user.getValue());
+                    return row;
+                })
+                .toList()));
+    }
+
+    /** The password does not travel to other nodes. */
+    private CompletionStage<Reply> setUser(Request request) {
+        Body body = request.object();
+        body.only(USER);
+        JsonObject with = Json.of("username", body.required("username"));
+        String password = body.required("password");
+        with.addProperty("hash", AccessActions.checked(() -> actions.users().hash(password)));
+        return onAll("user.set", with);
+    }
+
+    private CompletionStage<Reply> setRules(Request request) {
+        Body body = request.object();
+        body.only(RULES);
+        if (!body.json().has("rules")) {
+            throw ApiException.bad("field rules is missing");
+        }
+        JsonObject with = ofAcl();
+        with.add("config", body.json());
+        return onAll("plugin.set", with);
+    }
+
+    private CompletionStage<Reply> check(Request request) {
+        Body body = request.object();
+        body.only(CHECK);
+        return Endpoints.json(runtime.owner(body.required("clientid"))
+                .thenCompose(owner -> queries.ask(owner == 0 ? queries.self() : owner, "acl.check", body.json())));
+    }
+
+    private Bans keeper() {
+        return AccessActions.running(bans.get(), "rmqtt-ban");
+    }
+
+    private CompletionStage<Reply> bans(Request request) {
+        String part = Objects.requireNonNullElse(request.text("_like_value"), "");
+        return Endpoints.done(Json.array(keeper().all().stream()
+                .filter(ban -> ban.value().contains(part))
+                .limit(request.limit())
+                .map(AccessEndpoints::show)
+                .toList()));
+    }
+
+    private static JsonObject show(Ban ban) {
+        JsonObject json = Json.of("kind", ban.kind().word());
+        json.addProperty("value", ban.value());
+        json.addProperty("until", ban.untilMillis() == Ban.FOR_EVER ? null : Json.time(ban.untilMillis()));
+        json.addProperty("reason", ban.reason());
+        return json;
+    }
+
+    private CompletionStage<Reply> ban(Request request) {
+        Body body = request.object();
+        body.only(BAN);
+        Ban ban = AccessActions.checked(() -> Ban.of(
+                body.required("kind"), body.required("value"), body.required("duration"), body.word("reason", "")));
+        return keeper().add(ban).thenApply(done -> Reply.json(show(ban)));
+    }
+
+    private CompletionStage<Reply> lift(Request request) {
+        return AccessActions.checked(() -> keeper().lift(Ban.Kind.of(request.asked("kind")), request.asked("value")))
+                .thenApply(wasThere -> {
+                    if (!wasThere) {
+                        throw ApiException.missing("there is no such ban");
+                    }
+                    return Reply.bool(true);
+                });
+    }
+}

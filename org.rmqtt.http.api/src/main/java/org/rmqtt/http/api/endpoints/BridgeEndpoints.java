@@ -1,0 +1,165 @@
+package org.rmqtt.http.api.endpoints;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Reply;
+import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.BridgeActions;
+import org.rmqtt.http.api.node.EachNode;
+import org.rmqtt.http.api.node.NodeQueries;
+
+/** The bridges of all nodes, each as one row. */
+record BridgeEndpoints(NodeQueries queries) {
+    private static final String ONE = "/bridges/{plugin}/{name}";
+    /** The state of a bridge is the first of these that a node has. */
+    private static final List<String> STATES = List.of("down", "connecting", "connected", "paused", "standby");
+
+    private static final Set<String> GREATEST = Set.of("queue_age_seconds", "latency_millis");
+
+    void addTo(List<Endpoint> all) {
+        all.add(new Endpoint(
+                "GET",
+                "/bridges",
+                "get_bridges",
+                "All bridges, with what each node says",
+                List.of(),
+                request -> rows().thenApply(rows -> Reply.json(Json.array(rows)))));
+        all.add(new Endpoint("GET", ONE, "get_bridge", "One bridge", List.of(), request -> row(request)
+                .thenApply(Reply::json)));
+        all.add(new Endpoint(
+                "GET",
+                ONE + "/health",
+                "check_bridge",
+                "200 if it is connected or paused, else 503",
+                List.of(),
+                request -> row(request)
+                        .thenApply(row -> Reply.json(
+                                row.get("state").getAsString().matches("connected|paused") ? 200 : 503, row))));
+        all.add(new Endpoint(
+                "PUT",
+                ONE + "/pause",
+                "pause_bridge",
+                "Pauses a bridge on all nodes; its queue grows",
+                List.of(),
+                request -> change(request, "bridge.pause")));
+        all.add(new Endpoint(
+                "PUT",
+                ONE + "/resume",
+                "resume_bridge",
+                "Lets a paused bridge go on",
+                List.of(),
+                request -> change(request, "bridge.resume")));
+        all.add(new Endpoint(
+                "DELETE",
+                ONE + "/queue",
+                "drop_bridge_queue",
+                "Drops the messages that wait for a bridge",
+                List.of(),
+                this::drop));
+        all.add(new Endpoint(
+                "PUT",
+                ONE + "/test",
+                "test_bridge",
+                "Lets each node try a connection beside that of the bridge",
+                List.of(),
+                this::test));
+    }
+
+    private CompletionStage<List<JsonObject>> rows() {
+        return queries.askAll("bridges").thenApply(answers -> answers.values().stream()
+                .flatMap(answer -> answer instanceof JsonArray some ? some.asList().stream() : Stream.empty())
+                .map(JsonElement::getAsJsonObject)
+                .collect(Collectors.groupingBy(
+                        row -> row.get("plugin") + " " + row.get("name"), TreeMap::new, Collectors.toList()))
+                .values()
+                .stream()
+                .map(BridgeEndpoints::sum)
+                .toList());
+    }
+
+    private static JsonObject sum(List<JsonObject> nodes) {
+        JsonObject sum = Collections.min(
+                        nodes,
+                        Comparator.comparingInt(
+                                node -> STATES.indexOf(node.get("state").getAsString())))
+                .deepCopy();
+        sum.remove("node_id");
+        for (Map.Entry<String, JsonElement> field : sum.entrySet()) {
+            if (field.getValue() instanceof JsonPrimitive value && value.isNumber()) {
+                field.setValue(new JsonPrimitive(nodes.stream()
+                        .filter(node -> node.has(field.getKey()))
+                        .mapToLong(node -> node.get(field.getKey()).getAsLong())
+                        .reduce(0, GREATEST.contains(field.getKey()) ? Math::max : Long::sum)));
+            }
+        }
+        sum.add("nodes", Json.array(nodes));
+        return sum;
+    }
+
+    private CompletionStage<JsonObject> row(Request request) {
+        String plugin = request.path("plugin");
+        String name = request.path("name");
+        return rows().thenApply(rows -> rows.stream()
+                .filter(row -> row.get("plugin").getAsString().equals(plugin)
+                        && row.get("name").getAsString().equals(name))
+                .findFirst()
+                .orElseThrow(() -> BridgeActions.missing(plugin, name)));
+    }
+
+    private CompletionStage<List<Long>> nodes(Request request) {
+        return row(request).thenApply(row -> row.getAsJsonArray("nodes").asList().stream()
+                .map(node -> node.getAsJsonObject().get("node_id").getAsLong())
+                .toList());
+    }
+
+    private static JsonObject named(Request request) {
+        return Json.GSON.toJsonTree(request.path()).getAsJsonObject();
+    }
+
+    private CompletionStage<Reply> change(Request request, String what) {
+        return nodes(request).thenCompose(nodes -> new EachNode(queries)
+                .change(nodes, node -> queries.ask(node, what, named(request))));
+    }
+
+    private CompletionStage<Reply> drop(Request request) {
+        CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
+        return nodes(request)
+                .thenCompose(nodes -> nodes.stream()
+                        .map(node ->
+                                queries.ask(node, "bridge.drop", named(request)).thenApply(JsonElement::getAsLong))
+                        .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)))
+                .thenApply(count -> Reply.json(Json.figures(Map.of("dropped", count))));
+    }
+
+    private CompletionStage<Reply> test(Request request) {
+        return nodes(request).thenCombine(queries.askAll("bridge.test", named(request)), (nodes, answers) -> {
+            JsonObject json = new JsonObject();
+            json.addProperty("ok", true);
+            JsonArray rows = new JsonArray();
+            for (long node : nodes) {
+                String error = Endpoints.element(answers.getOrDefault(node, "it has gone"))
+                        .getAsString();
+                JsonObject row = Json.figures(Map.of("node_id", node));
+                row.addProperty(error.isEmpty() ? "result" : "error", error.isEmpty() ? "ok" : error);
+                json.addProperty("ok", json.get("ok").getAsBoolean() && error.isEmpty());
+                rows.add(row);
+            }
+            json.add("nodes", rows);
+            return Reply.json(json);
+        });
+    }
+}

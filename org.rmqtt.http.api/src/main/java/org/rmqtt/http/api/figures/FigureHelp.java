@@ -1,0 +1,45 @@
+package org.rmqtt.http.api.figures;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Map;
+import java.util.Properties;
+
+/** Says what a figure is. Figures of plug-ins have their name only. Stateless. */
+public final class FigureHelp {
+    private static final String MAXIMUM = ".max";
+    private static final Map<String, String> SOURCES = Map.of(
+            ".custom", "from clients",
+            ".admin", "from the HTTP API and the console",
+            ".lastwill", "from wills",
+            ".system", "from the broker itself",
+            ".bridge", "from bridges");
+
+    private static final Properties TEXTS = new Properties();
+
+    static {
+        try (InputStream in = FigureHelp.class.getResourceAsStream("figures.properties")) {
+            TEXTS.load(in);
+        } catch (IOException e) {
+            throw new IllegalStateException("it is in the bundle", e);
+        }
+    }
+
+    private FigureHelp() {}
+
+    public static String of(String figure) {
+        String known = TEXTS.getProperty(
+                figure.startsWith("bridge.") ? "bridge" + figure.substring(figure.lastIndexOf('.')) : figure);
+        if (known != null) {
+            return known;
+        }
+        if (figure.endsWith(MAXIMUM)) {
+            String of = TEXTS.getProperty(figure.substring(0, figure.length() - MAXIMUM.length()));
+            return of == null ? "Figure " + figure : of + ", the most at a time since the start";
+        }
+        int kind = figure.lastIndexOf('.');
+        String source = kind < 0 ? null : SOURCES.get(figure.substring(kind));
+        String of = source == null ? null : TEXTS.getProperty(figure.substring(0, kind));
+        return of == null ? "Figure " + figure : of + ", " + source;
+    }
+}

@@ -1,0 +1,25 @@
+package org.rmqtt.http.api.http;
+
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
+
+/** Says in words why something that was asked for has failed. */
+public final class Failures {
+    /** How long a node may take to answer. */
+    public static final long PATIENCE_SECONDS = 5;
+
+    private Failures() {}
+
+    public static String reason(Throwable failure) {
+        Throwable cause = failure;
+        while ((cause instanceof CompletionException || cause instanceof ExecutionException)
+                && cause.getCause() != null) {
+            cause = cause.getCause();
+        }
+        if (cause instanceof TimeoutException) {
+            return "no answer within " + PATIENCE_SECONDS + " s";
+        }
+        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    }
+}

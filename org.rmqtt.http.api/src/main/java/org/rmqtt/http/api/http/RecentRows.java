@@ -1,0 +1,87 @@
+package org.rmqtt.http.api.http;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Collection;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.stream.Collectors;
+import org.rmqtt.api.config.OwnerFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The newest rows of something, in memory and as lines of JSON in a file of at most twice as many. Thread-safe; it blocks. */
+public final class RecentRows {
+    public static final int MOST = 1000;
+
+    private static final Logger LOG = LoggerFactory.getLogger(RecentRows.class);
+
+    private final Path file;
+    private final Deque<JsonObject> rows = new ConcurrentLinkedDeque<>();
+    /** How many lines may be appended before the file is written anew. None at first, since its last one may be torn. */
+    private int appendable;
+
+    public RecentRows(Path file) {
+        this.file = file;
+        try {
+            if (Files.exists(file)) {
+                new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                        .lines()
+                        .forEach(this::read);
+            }
+        } catch (IOException e) {
+            LOG.warn("{} cannot be read: {}", file, e.toString());
+        }
+    }
+
+    private void read(String line) {
+        try {
+            keep(JsonParser.parseString(line).getAsJsonObject());
+        } catch (JsonParseException | IllegalStateException e) {
+            LOG.warn("{} has a damaged line, which is left out", file);
+        }
+    }
+
+    private void keep(JsonObject row) {
+        rows.add(row);
+        if (rows.size() > MOST) {
+            rows.remove();
+        }
+    }
+
+    public synchronized void add(JsonObject row) {
+        keep(row);
+        try {
+            if (appendable > 0) {
+                appendable--;
+                Files.write(file, lines(List.of(row)), StandardOpenOption.APPEND);
+            } else {
+                OwnerFile.write(file, lines(rows));
+                appendable = MOST;
+            }
+        } catch (IOException e) {
+            appendable = 0;
+            LOG.warn("{} cannot be written: {}", file, e.toString());
+        }
+    }
+
+    private static byte[] lines(Collection<JsonObject> some) {
+        return some.stream()
+                .map(row -> row + "\n")
+                .collect(Collectors.joining())
+                .getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** The last ones, the oldest first. */
+    public List<JsonObject> last(int count) {
+        List<JsonObject> all = List.copyOf(rows);
+        return all.subList(Math.max(0, all.size() - count), all.size());
+    }
+}

@@ -1,0 +1,193 @@
+package org.rmqtt.http.api.http;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BinaryOperator;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.OwnerFile;
+
+/**
+ * The tokens of the API, as hashes in a file. A named one is only ever added and then revoked, so nodes agree whatever the order in
+ * which they learn of it. Thread-safe; changes block, checks do not.
+ */
+public final class Tokens {
+    public static final String MAIN = "http_bearer_token";
+
+    private static final int MOST = 1000;
+    private static final int SECRET_BYTES = 32;
+    /** For so long a node that was away learns that a token has been revoked. */
+    private static final long REMEMBERED_MILLIS = TimeUnit.DAYS.toMillis(365);
+
+    private static final String NONE = hash("");
+
+    /** Times are milliseconds since the epoch; 0 is never. */
+    public record Token(String hash, String name, Scope scope, long created, long ends, long revoked) {
+        public Token {
+            Objects.requireNonNull(hash);
+            Objects.requireNonNull(name);
+            Objects.requireNonNull(scope);
+        }
+    }
+
+    /**
+     * The file.
+     *
+     * @param main the main token as it was set through the API, or null
+     * @param replaced what the configuration had then; when that changes, it counts again
+     */
+    private record Stored(String main, String replaced, List<Token> tokens) {
+        Stored {
+            tokens = List.copyOf(tokens);
+        }
+    }
+
+    private final Path file;
+    private final LongSupplier clock;
+    private volatile Stored stored = new Stored(null, null, List.of());
+    private volatile String configured;
+
+    /** Fails if the file is damaged: going on without it might open the API. */
+    public Tokens(Path file, String main, LongSupplier clock) {
+        this.file = file;
+        this.clock = clock;
+        try {
+            if (Files.exists(file)) {
+                stored = Objects.requireNonNull(Json.GSON.fromJson(Files.readString(file), Stored.class));
+            }
+        } catch (IOException | RuntimeException e) {
+            throw new IllegalStateException(
+                    file + " cannot be read; without it only " + MAIN + " of the configuration counts", e);
+        }
+        configure(main);
+    }
+
+    private static String hash(String secret) {
+        try {
+            return HexFormat.of()
+                    .formatHex(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static boolean isSame(String one, String other) {
+        return MessageDigest.isEqual(one.getBytes(StandardCharsets.UTF_8), other.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Takes the main token of the configuration. */
+    public synchronized void configure(String main) {
+        configured = hash(main);
+        if (stored.main != null && !configured.equals(stored.replaced)) {
+            store(new Stored(null, null, stored.tokens));
+        }
+    }
+
+    /** Takes one that counts in its place. */
+    public synchronized void replaceMain(String main) {
+        store(new Stored(hash(main), configured, stored.tokens));
+    }
+
+    private String main() {
+        Stored now = stored;
+        return configured.equals(now.replaced) ? now.main : configured;
+    }
+
+    public boolean areRequired() {
+        return !main().equals(NONE);
+    }
+
+    Optional<Caller> caller(String secret) {
+        String hash = hash(secret);
+        if (isSame(hash, main())) {
+            return Optional.of(new Caller(MAIN, Scope.ADMINISTER));
+        }
+        return named().filter(token -> isSame(hash, token.hash) && (token.ends == 0 || clock.getAsLong() < token.ends))
+                .findAny()
+                .map(token -> new Caller(token.name, token.scope));
+    }
+
+    /** Those that are not revoked. */
+    public Stream<Token> named() {
+        return all().stream().filter(token -> token.revoked == 0);
+    }
+
+    public List<Token> all() {
+        return stored.tokens;
+    }
+
+    /** Equal on nodes that have the same. */
+    public String digest() {
+        return hash(Json.GSON.toJson(all()));
+    }
+
+    /** Makes one that lasts so long, or for ever with 0, and gives its secret. */
+    public synchronized String create(String name, Scope scope, long millis) {
+        if (!areRequired()) {
+            throw new ApiException(409, "set " + MAIN + " first: without it the API asks for no token");
+        }
+        if (name.equals(MAIN) || named().anyMatch(token -> token.name.equals(name))) {
+            throw new ApiException(409, "there is a token named " + name);
+        }
+        merge(List.of());
+        if (all().size() >= MOST) {
+            throw new ApiException(
+                    409, "there are " + MOST + " tokens, with those that were revoked and have not ended");
+        }
+        byte[] random = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(random);
+        String secret = "rmqtt_" + Base64.getUrlEncoder().withoutPadding().encodeToString(random);
+        long now = clock.getAsLong();
+        merge(List.of(new Token(hash(secret), name, scope, now, millis == 0 ? 0 : now + millis, 0)));
+        return secret;
+    }
+
+    public synchronized void revoke(String name) {
+        List<Token> revoked = named().filter(token -> token.name.equals(name))
+                .map(token -> new Token(token.hash, name, token.scope, token.created, token.ends, clock.getAsLong()))
+                .toList();
+        if (revoked.isEmpty()) {
+            throw ApiException.missing("there is no token named " + name);
+        }
+        merge(revoked);
+    }
+
+    /** Adds what another node knows, and forgets those that have ended. */
+    public synchronized void merge(List<Token> others) {
+        long now = clock.getAsLong();
+        Map<String, Token> known = new TreeMap<>();
+        Stream.concat(all().stream(), others.stream())
+                .forEach(token ->
+                        known.merge(token.hash, token, BinaryOperator.maxBy(Comparator.comparingLong(Token::revoked))));
+        known.values()
+                .removeIf(token -> token.ends != 0 && token.ends <= now
+                        || token.revoked != 0 && now - token.revoked > REMEMBERED_MILLIS);
+        store(new Stored(stored.main, stored.replaced, List.copyOf(known.values())));
+    }
+
+    private void store(Stored next) {
+        if (next.equals(stored)) {
+            return;
+        }
+        try {
+            OwnerFile.write(file, Json.bytes(Json.GSON.toJsonTree(next)));
+        } catch (IOException e) {
+            throw new ApiException(500, file + " cannot be written: " + e.getMessage());
+        }
+        stored = next;
+    }
+}

@@ -1,0 +1,96 @@
+package org.rmqtt.http.api.node;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.http.api.figures.FigureHelp;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Failures;
+import org.rmqtt.http.api.http.Json;
+
+/** What this node says of its bridges, and does to them. */
+public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, PluginActions plugins) {
+
+    private Stream<BridgeControl.View> views() {
+        return bridges.get().stream().map(BridgeControl::view);
+    }
+
+    CompletionStage<JsonElement> run(String what, JsonObject with) {
+        if (what.equals("bridges")) {
+            return CompletableFuture.completedFuture(
+                    Json.array(views().map(this::show).toList()));
+        }
+        String plugin = with.get("plugin").getAsString();
+        String name = with.get("name").getAsString();
+        BridgeControl bridge = bridges.get().stream()
+                .filter(each -> each.view().plugin().equals(plugin)
+                        && each.view().name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> missing(plugin, name));
+        return switch (what) {
+            case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
+            case "bridge.test" ->
+                bridge.test()
+                        .handle((done, failure) -> new JsonPrimitive(failure == null ? "" : Failures.reason(failure)));
+            default -> {
+                JsonObject config = new JsonObject();
+                config.addProperty(bridge.view().pauseKey(), what.equals("bridge.pause"));
+                JsonObject change = with.deepCopy();
+                change.add("config", config);
+                yield plugins.run("plugin.set", change);
+            }
+        };
+    }
+
+    public static ApiException missing(String plugin, String name) {
+        return ApiException.missing("there is no bridge " + name + " of " + plugin);
+    }
+
+    private JsonObject show(BridgeControl.View view) {
+        JsonObject json = new JsonObject();
+        json.addProperty("plugin", view.plugin());
+        json.addProperty("name", view.name());
+        json.addProperty("node_id", node);
+        json.addProperty("server", view.server());
+        json.addProperty("state", view.state().name().toLowerCase(Locale.ROOT));
+        json.addProperty("last_error", view.lastError());
+        json.addProperty("last_error_at", Json.time(view.lastErrorMillis()));
+        view.gauges().forEach(json::addProperty);
+        view.counters().forEach(json::addProperty);
+        return json;
+    }
+
+    /** The figures of each bridge, as {@link Prometheus#meter} takes them. */
+    JsonArray meters() {
+        JsonArray meters = new JsonArray();
+        views().forEach(view -> {
+            meters.add(meter(view, "up", view.state() == BridgeControl.State.CONNECTED ? 1 : 0, false));
+            view.gauges().forEach((name, value) -> meters.add(meter(view, name, value, false)));
+            view.counters().forEach((name, value) -> meters.add(meter(view, name, value, true)));
+        });
+        return meters;
+    }
+
+    private static JsonElement meter(BridgeControl.View view, String name, long value, boolean grows) {
+        return Json.GSON.toJsonTree(Map.of(
+                "name",
+                "rmqtt_bridge_" + name,
+                "description",
+                FigureHelp.of("bridge." + name),
+                "type",
+                grows ? "COUNTER" : "GAUGE",
+                "tags",
+                Map.of("plugin", view.plugin(), "bridge", view.name()),
+                "values",
+                Map.of(grows ? "COUNT" : "VALUE", value)));
+    }
+}

@@ -1,0 +1,71 @@
+package org.rmqtt.http.api.node;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Failures;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Reply;
+
+/** Makes a change on several nodes, and says how it went on each. */
+public record EachNode(NodeQueries queries) {
+    /**
+     * Does the same on some nodes; says of each how it went. It is an error if it went wrong on all. This node comes last: a
+     * change may cut it off from one that has not answered yet.
+     */
+    public CompletionStage<Reply> change(List<Long> nodes, Change change) {
+        Map<Long, CompletableFuture<JsonObject>> rows = new TreeMap<>();
+        List<Throwable> failures = new CopyOnWriteArrayList<>();
+        nodes.stream()
+                .filter(node -> node != queries.self())
+                .forEach(node -> rows.put(node, row(node, change.on(node), failures)));
+        if (nodes.contains(queries.self())) {
+            CompletableFuture<Void> others =
+                    CompletableFuture.allOf(rows.values().toArray(CompletableFuture[]::new));
+            rows.put(
+                    queries.self(),
+                    row(queries.self(), others.thenCompose(done -> change.on(queries.self())), failures));
+        }
+        return CompletableFuture.allOf(rows.values().toArray(CompletableFuture[]::new))
+                .thenApply(done -> {
+                    if (failures.size() == nodes.size()) {
+                        Throwable first = failures.get(0);
+                        int status = first.getCause() instanceof ApiException known ? known.status() : 500;
+                        throw new ApiException(status, "nothing has changed: " + Failures.reason(first));
+                    }
+                    JsonObject json = new JsonObject();
+                    json.add(
+                            "nodes",
+                            Json.array(rows.values().stream()
+                                    .map(CompletableFuture::join)
+                                    .toList()));
+                    return Reply.json(json);
+                });
+    }
+
+    private static CompletableFuture<JsonObject> row(
+            long node, CompletionStage<JsonElement> change, List<Throwable> failures) {
+        return change.toCompletableFuture().handle((answer, failure) -> {
+            JsonObject row = new JsonObject();
+            row.addProperty("node_id", node);
+            if (failure == null) {
+                row.addProperty("result", "ok");
+            } else {
+                row.addProperty("error", Failures.reason(failure));
+                failures.add(failure);
+            }
+            return row;
+        });
+    }
+
+    /** What is done on one node. */
+    public interface Change {
+        CompletionStage<JsonElement> on(long node);
+    }
+}

@@ -1,0 +1,54 @@
+package org.rmqtt.http.api.node;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Reply;
+
+/** What all nodes have answered: each an object, or a text that says why it has not. */
+public record NodeAnswers(Map<Long, Object> answers) {
+    private Stream<JsonElement> each(String field) {
+        return answers.values().stream().filter(JsonObject.class::isInstance).map(answer -> ((JsonObject) answer)
+                .get(field));
+    }
+
+    public Stream<JsonObject> rows(String field) {
+        return each(field).flatMap(Json::rows);
+    }
+
+    public long sum(String field) {
+        return each(field).mapToLong(JsonElement::getAsLong).sum();
+    }
+
+    /** The rows with the highest of some number first. */
+    public List<JsonObject> highest(String field, String number, int limit) {
+        return rows(field).sorted(by(number).reversed()).limit(limit).toList();
+    }
+
+    public static Comparator<JsonObject> by(String number) {
+        return Comparator.comparingLong(row -> row.get(number).getAsLong());
+    }
+
+    /** An answer with some fields, and with the nodes that are missing in them. */
+    public Reply reply(Object... pairs) {
+        JsonArray errors = new JsonArray();
+        answers.forEach((node, answer) -> {
+            if (answer instanceof String why) {
+                errors.add(trouble(node, why));
+            }
+        });
+        JsonObject json = Json.of(pairs);
+        json.add("errors", errors);
+        return Reply.json(json);
+    }
+
+    /** The row of a node that has not answered. */
+    public static JsonObject trouble(long node, Object why) {
+        return Json.of("node_id", node, "error", why.toString());
+    }
+}

@@ -1,0 +1,241 @@
+package org.rmqtt.http.api.node;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Dictionary;
+import java.util.Hashtable;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.broker.PluginRegistry.PluginException;
+import org.rmqtt.api.broker.PluginView;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.ApiSettings;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Tokens;
+
+/** Looks at plug-ins of this node, starts, stops and reconfigures them. What takes time is done by a thread of its own. */
+public final class PluginActions {
+    private static final JsonPrimitive HIDDEN = new JsonPrimitive("***");
+    private static final String RULES = "rules";
+    private static final double MAX_WHOLE = 1e15;
+
+    private final PluginRegistry registry;
+    private final ConfigurationAdmin configurations;
+    private final KeyCatalog keys;
+    private final Supplier<List<PluginFigures>> figures;
+    private final Executor executor;
+    private final Tokens tokens;
+
+    public PluginActions(
+            PluginRegistry registry,
+            ConfigurationAdmin configurations,
+            KeyCatalog keys,
+            Supplier<List<PluginFigures>> figures,
+            Executor executor,
+            Tokens tokens) {
+        this.tokens = tokens;
+        this.registry = registry;
+        this.configurations = configurations;
+        this.keys = keys;
+        this.figures = figures;
+        this.executor = executor;
+    }
+
+    /** Whether a plug-in runs. */
+    boolean isOn(String name) {
+        return registry.plugins().stream()
+                .anyMatch(each -> each.name().equals(name) && each.state() == PluginView.State.ACTIVE);
+    }
+
+    CompletionStage<JsonElement> run(String what, JsonObject with) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return act(what, with);
+                    } catch (IOException | PluginException e) {
+                        throw new ApiException(500, e.getMessage());
+                    }
+                },
+                executor);
+    }
+
+    private JsonElement act(String what, JsonObject with) throws IOException, PluginException {
+        if (what.equals("plugins")) {
+            return Json.array(registry.plugins().stream().map(this::show).toList());
+        }
+        String name = with.get("plugin").getAsString();
+        PluginView view = registry.plugins().stream()
+                .filter(each -> each.name().equals(name))
+                .findFirst()
+                .orElseThrow(() -> ApiException.missing("there is no plug-in " + name));
+        switch (what) {
+            case "plugin":
+                return show(view);
+            case "plugin.config":
+                return config(name);
+            case "plugin.set":
+                set(name, with.getAsJsonObject("config"));
+                return new JsonPrimitive("ok");
+            case "plugin.reload":
+                // files are read when they change; what Config Admin has is what acts
+                return new JsonPrimitive("ok");
+            case "plugin.load":
+                registry.start(name);
+                return new JsonPrimitive("ok");
+            case "plugin.unload":
+                if (name.equals(ApiSettings.PLUGIN)) {
+                    throw ApiException.bad("the HTTP API cannot stop itself; the console and the shell can");
+                }
+                registry.stop(name);
+                return new JsonPrimitive(true);
+            default:
+                throw ApiException.bad("a node cannot be asked for " + what);
+        }
+    }
+
+    private JsonObject show(PluginView view) {
+        boolean active = view.state() == PluginView.State.ACTIVE || view.state() == PluginView.State.BUILT_IN;
+        JsonObject json = new JsonObject();
+        json.addProperty("name", view.name());
+        json.addProperty("version", view.version());
+        json.addProperty("descr", view.detail());
+        json.add("authors", new JsonArray());
+        json.addProperty("homepage", "");
+        json.addProperty("license", "");
+        json.addProperty("repository", "");
+        json.addProperty("inited", active);
+        json.addProperty("active", active);
+        json.addProperty("immutable", view.state() == PluginView.State.BUILT_IN);
+        json.addProperty("state", view.state().name());
+        JsonObject attributes = new JsonObject();
+        figures.get().stream().filter(each -> each.plugin().equals(view.name())).forEach(each -> {
+            each.counters().forEach(attributes::addProperty);
+            each.gauges().forEach(attributes::addProperty);
+        });
+        json.add("attrs", attributes);
+        return json;
+    }
+
+    private JsonObject config(String plugin) throws IOException {
+        Dictionary<String, Object> properties =
+                configurations.getConfiguration(KeyCatalog.pid(plugin), "?").getProperties();
+        JsonObject json = new JsonObject();
+        if (plugin.equals(ApiSettings.PLUGIN) && tokens.areRequired()) {
+            json.add(Tokens.MAIN, HIDDEN);
+        }
+        if (properties == null) {
+            return json;
+        }
+        Map<String, Object> sorted = new TreeMap<>();
+        Collections.list(properties.keys()).forEach(key -> sorted.put(key, properties.get(key)));
+        sorted.forEach((key, value) -> {
+            if (!key.startsWith("service.") && !key.startsWith("felix.")) {
+                json.add(
+                        key,
+                        KeyCatalog.isSecret(key, value)
+                                ? HIDDEN
+                                : Json.GSON.toJsonTree(
+                                        value instanceof String[] entries && key.equals(RULES)
+                                                ? Arrays.stream(entries)
+                                                        .map(KeyCatalog::masked)
+                                                        .toList()
+                                                : value));
+            }
+        });
+        return json;
+    }
+
+    /** Gives a plug-in some other values; those that are not named stay, and so do secrets that are as they are shown. */
+    private void set(String plugin, JsonObject values) throws IOException {
+        Configuration configuration = configurations.getConfiguration(KeyCatalog.pid(plugin), "?");
+        Dictionary<String, Object> before = configuration.getProperties();
+        Dictionary<String, Object> properties = before == null ? new Hashtable<>() : before;
+        Map<String, Object> changes = new TreeMap<>();
+        values.entrySet().forEach(entry -> {
+            String key = entry.getKey();
+            if (!KeyCatalog.isSecret(key, properties.get(key)) || !HIDDEN.equals(entry.getValue())) {
+                changes.put(key, property(plugin, key, entry.getValue()));
+            }
+        });
+
+        if (changes.get(RULES) instanceof String[] rules) {
+            unmask(rules, properties.get(RULES) instanceof String[] old ? old : new String[0]);
+        }
+        // Config Admin forgets secrets at the next start, which would open the API again
+        Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
+        changes.forEach(properties::put);
+        try {
+            keys.check(plugin, FrameworkUtil.asMap(properties));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.bad(e.getMessage());
+        }
+        if (token != null) {
+            tokens.replaceMain(token.toString());
+        }
+        configuration.update(properties);
+    }
+
+    /** A rule that comes back as it was shown keeps its password. */
+    private static void unmask(String[] rules, String[] before) {
+        Map<String, List<String>> shown = Arrays.stream(before).collect(Collectors.groupingBy(KeyCatalog::masked));
+        Map<String, Long> wanted =
+                Arrays.stream(rules).collect(Collectors.groupingBy(rule -> rule, Collectors.counting()));
+        // of rules that look alike nobody can say which one has been taken away
+        shown.entrySet().removeIf(alike -> alike.getValue().size() != wanted.getOrDefault(alike.getKey(), 0L));
+        for (int i = 0; i < rules.length; i++) {
+            if (shown.containsKey(rules[i])) {
+                rules[i] = shown.get(rules[i]).remove(0);
+            } else if (rules[i].contains(HIDDEN.toString())) {
+                throw ApiException.bad("rule " + (i + 1) + " has changed, so its password has to be written again");
+            }
+        }
+    }
+
+    private Object property(String plugin, String key, JsonElement value) {
+        Object plain = value.isJsonArray()
+                ? value.getAsJsonArray().asList().stream()
+                        .map(each -> plain(key, each))
+                        .toList()
+                : plain(key, value);
+        try {
+            return keys.convert(plugin, key, plain);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.bad(e.getMessage());
+        }
+    }
+
+    private static Object plain(String key, JsonElement value) {
+        if (!value.isJsonPrimitive()) {
+            throw ApiException.bad(
+                    key + " = " + value + ": it must be a string, a number, true, false or a list of these");
+        }
+        JsonPrimitive primitive = value.getAsJsonPrimitive();
+        if (primitive.isBoolean()) {
+            return primitive.getAsBoolean();
+        }
+        if (!primitive.isNumber()) {
+            return primitive.getAsString();
+        }
+        double number = primitive.getAsDouble();
+        return number == Math.rint(number) && Math.abs(number) < MAX_WHOLE
+                ? (Object) primitive.getAsLong()
+                : (Object) number;
+    }
+}

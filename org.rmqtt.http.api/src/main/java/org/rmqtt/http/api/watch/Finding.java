@@ -1,0 +1,12 @@
+package org.rmqtt.http.api.watch;
+
+/**
+ * What is wrong at one moment.
+ *
+ * @param key what has the same at the next look is the same alarm
+ */
+public record Finding(String key, String kind, String subject, String text) {
+    Finding(String kind, String subject, String text) {
+        this(kind + " " + subject, kind, subject, text);
+    }
+}

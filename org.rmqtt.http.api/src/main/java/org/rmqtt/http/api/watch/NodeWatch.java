@@ -1,0 +1,110 @@
+package org.rmqtt.http.api.watch;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.rmqtt.api.bridge.BridgeControl;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.broker.PluginView;
+import org.rmqtt.api.connection.ListenerInfo;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.node.Health;
+
+/** Looks for what is wrong on this node. It blocks shortly; one thread at a time. */
+public record NodeWatch(
+        BrokerRuntime runtime,
+        Health health,
+        PluginRegistry plugins,
+        List<ListenerInfo> listeners,
+        Supplier<List<BridgeControl>> bridges,
+        Path dataDir) {
+    private static final Duration CERTIFICATE_NOTICE = Duration.ofDays(14);
+    private static final long LITTLE_DISK = 1L << 30;
+    private static final double LITTLE_DISK_PART = 0.1;
+    /** A new session has one copy for a moment. */
+    private static final long ONE_COPY_SECONDS = 10;
+
+    /** What a loop answers, or something else if it is too busy. */
+    public static <T> T soon(CompletionStage<T> answer, T otherwise) {
+        return answer.exceptionally(failure -> otherwise)
+                .toCompletableFuture()
+                .completeOnTimeout(otherwise, 2, TimeUnit.SECONDS)
+                .join();
+    }
+
+    public List<Finding> look() {
+        List<Finding> found = new ArrayList<>();
+        ClusterView cluster = soon(runtime.cluster(), null);
+        if (cluster == null) {
+            found.add(new Finding("busy", "", "the node is too busy to say how it is"));
+        } else {
+            found.addAll(troubles(cluster));
+        }
+        disk(dataDir.toFile().getUsableSpace(), dataDir.toFile().getTotalSpace())
+                .ifPresent(found::add);
+        listeners.forEach(listener -> listener.certificateEnd()
+                .flatMap(end -> certificate(listener.name(), end, Instant.now()))
+                .ifPresent(found::add));
+        found.addAll(copies(runtime.gauges()));
+        plugins.plugins().stream()
+                .filter(plugin -> plugin.state() == PluginView.State.FAILED)
+                .forEach(plugin -> found.add(
+                        new Finding("plugin", plugin.name(), plugin.name() + " has failed: " + plugin.detail())));
+        bridges.get().stream()
+                .map(BridgeControl::view)
+                .filter(bridge -> bridge.state() == BridgeControl.State.DOWN)
+                .forEach(bridge -> found.add(new Finding(
+                        "bridge",
+                        bridge.plugin() + "/" + bridge.name(),
+                        "bridge " + bridge.name() + " is down: " + bridge.lastError())));
+        return found;
+    }
+
+    private List<Finding> troubles(ClusterView cluster) {
+        List<Finding> found = new ArrayList<>();
+        for (String subject : Health.subjects()) {
+            List<String> troubles = health.troubles(subject, cluster);
+            if (!troubles.isEmpty()) {
+                found.add(new Finding(subject, "", String.join("; ", troubles)));
+            }
+        }
+        return found;
+    }
+
+    static Optional<Finding> disk(long free, long total) {
+        return free < Math.min(LITTLE_DISK, total * LITTLE_DISK_PART)
+                ? Optional.of(new Finding("disk", "", "the disk is nearly full: " + (free >> 20) + " MB are free"))
+                : Optional.empty();
+    }
+
+    static Optional<Finding> certificate(String listener, Instant end, Instant now) {
+        return end.isAfter(now.plus(CERTIFICATE_NOTICE))
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        "certificate",
+                        listener,
+                        "the certificate of " + listener + (end.isAfter(now) ? " ends " : " has ended ")
+                                + Json.time(end.toEpochMilli())));
+    }
+
+    static List<Finding> copies(Map<String, Long> gauges) {
+        List<Finding> found = new ArrayList<>();
+        if (gauges.getOrDefault("cluster.copies.one.seconds", 0L) >= ONE_COPY_SECONDS) {
+            found.add(new Finding("copies", "one", "sessions with one copy only: " + gauges.get("cluster.copies.one")));
+        }
+        if (gauges.getOrDefault("cluster.copies.none", 0L) > 0) {
+            found.add(new Finding(
+                    "copies", "none", "sessions that wait for a node: " + gauges.get("cluster.copies.none")));
+        }
+        return found;
+    }
+}

@@ -1,0 +1,64 @@
+package org.rmqtt.http.api.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TokensTest {
+    @TempDir
+    Path folder;
+
+    private long now = 1000;
+
+    private Tokens open(String node, String main) {
+        return new Tokens(folder.resolve(node), main, () -> now);
+    }
+
+    @Test
+    void aTokenEndsOnTimeAndItsFileHasNoSecret() throws IOException {
+        String secret = open("a", "main-secret").create("ci", Scope.READ, 500);
+        assertThat(Files.readString(folder.resolve("a"))).doesNotContain(secret, "main-secret");
+        now = 1499;
+        assertThat(open("a", "main-secret").caller(secret)).contains(new Caller("ci", Scope.READ));
+        now = 1500;
+        assertThat(open("a", "main-secret").caller(secret)).isEmpty();
+    }
+
+    @Test
+    void aNodeThatWasAwayBringsNoRevokedTokenBack() {
+        Tokens here = open("a", "m");
+        Tokens away = open("b", "m");
+        String old = here.create("ci", Scope.OPERATE, 0);
+        away.merge(here.all());
+        here.revoke("ci");
+        String fresh = here.create("ci", Scope.READ, 0);
+        here.merge(away.all());
+        away.merge(here.all());
+        assertThat(away.digest()).isEqualTo(here.digest());
+        assertThat(away.caller(old)).isEmpty();
+        assertThat(away.caller(fresh)).isPresent();
+    }
+
+    @Test
+    void theMainTokenThatWasSetLastCounts() {
+        open("a", "file").replaceMain("api");
+        assertThat(open("a", "file").caller("api")).isPresent();
+        assertThat(open("a", "file").caller("file")).isEmpty();
+        assertThat(open("a", "edited").caller("edited")).isPresent();
+        assertThat(open("a", "file").caller("api")).isEmpty();
+    }
+
+    @Test
+    void aDamagedFileOpensNothing() throws IOException {
+        for (String text : List.of("", "{}", "{\"main\":", "{\"tokens\":[{}]}")) {
+            Files.writeString(folder.resolve("a"), text);
+            assertThatThrownBy(() -> open("a", "")).hasMessageContaining("cannot be read");
+        }
+    }
+}

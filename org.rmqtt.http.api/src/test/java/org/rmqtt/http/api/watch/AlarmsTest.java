@@ -1,0 +1,98 @@
+package org.rmqtt.http.api.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.api.broker.DropView;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.operation.Alarm;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.RecentRows;
+
+class AlarmsTest {
+    @TempDir
+    Path folder;
+
+    private final List<Alarm> told = new ArrayList<>();
+    private List<Finding> found = List.of();
+
+    private AlarmBoard board() {
+        return new AlarmBoard(1, () -> found, new RecentRows(folder.resolve("alarms")), () -> List.of(told::add));
+    }
+
+    @Test
+    void anAlarmBeginsOnceAndEndsOnceAlsoOverARestart() {
+        AlarmBoard board = board();
+        for (String text : List.of("9 MB", "8 MB")) {
+            found = List.of(new Finding("disk", "", text));
+            assertThat(board.look()).extracting(Alarm::text).containsExactly(text);
+        }
+        found = List.of();
+        assertThat(board().look()).isEmpty();
+        assertThat(told).extracting(alarm -> alarm.untilMillis() == 0).containsExactly(true, false);
+        assertThat(board().past(10)).containsExactly(told.get(1));
+    }
+
+    @Test
+    void theFileIsBoundedAndOutlivesATornLine() throws IOException {
+        Path file = Files.writeString(folder.resolve("rows"), "{\"n\":-1}\n{\"n\":");
+        RecentRows rows = new RecentRows(file);
+        rows.add(Json.of("n", 0));
+        assertThat(new RecentRows(file).last(5)).containsExactly(Json.of("n", -1), Json.of("n", 0));
+        IntStream.rangeClosed(1, 3000).forEach(n -> rows.add(Json.of("n", n)));
+        assertThat(Files.readAllLines(file)).hasSizeLessThanOrEqualTo(2000);
+        assertThat(new RecentRows(file).last(5000)).hasSize(1000).endsWith(Json.of("n", 3000));
+    }
+
+    @Test
+    void dropsAreToldForAMinute() {
+        DropWatch watch = new DropWatch(
+                0, Map.of(), since -> List.of(new DropView("slow", Map.of(), DropReason.QUEUE_FULL, "t", 0)));
+        Map<String, Long> counters = Map.of(
+                "messages.dropped.queue.full", 20L, "messages.dropped.session.ended", 99L, "messages.dropped", 119L);
+        assertThat(watch.look(5000, counters))
+                .map(Finding::text)
+                .contains("4 messages a second dropped: queue full → slow");
+        assertThat(watch.look(60_000, counters))
+                .map(Finding::text)
+                .contains("20 messages dropped in the last minute: queue full → slow");
+        assertThat(watch.look(65_000, counters)).isEmpty();
+    }
+
+    @Test
+    void aSlowAnswerIsNoWrongClock() {
+        assertThat(PeerWatch.clock(2, 10_000, 14_000, 14_500)).isEmpty();
+        assertThat(PeerWatch.clock(2, 10_000, 14_000, 10_500))
+                .map(Finding::text)
+                .contains("the clock of node 2 is 3 s ahead");
+        assertThat(PeerWatch.clock(2, 10_000, 5000, 10_500))
+                .map(Finding::text)
+                .contains("the clock of node 2 is 5 s behind");
+    }
+
+    @Test
+    void disksCertificatesAndCopiesHaveTheirThresholds() {
+        assertThat(NodeWatch.disk(900L << 20, 100L << 30)).isPresent();
+        assertThat(NodeWatch.disk(900L << 20, 2L << 30)).isEmpty();
+        assertThat(NodeWatch.disk(2L << 30, 100L << 30)).isEmpty();
+        assertThat(NodeWatch.certificate("tls", Instant.EPOCH.plus(Duration.ofDays(15)), Instant.EPOCH))
+                .isEmpty();
+        assertThat(NodeWatch.certificate("tls", Instant.EPOCH.plus(Duration.ofDays(13)), Instant.EPOCH))
+                .isPresent();
+        assertThat(NodeWatch.copies(Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 9L)))
+                .isEmpty();
+        assertThat(NodeWatch.copies(Map.of("cluster.copies.one", 3L, "cluster.copies.one.seconds", 10L)))
+                .extracting(Finding::text)
+                .containsExactly("sessions with one copy only: 3");
+    }
+}
