@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.jar.JarInputStream;
+import org.rmqtt.launcher.startup.BundleClasses;
+import org.rmqtt.launcher.startup.BundleStore;
 
 /** {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing. */
 record CheckRequest(CommandLineOptions node) implements ToolRequest {

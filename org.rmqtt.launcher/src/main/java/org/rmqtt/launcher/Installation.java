@@ -13,6 +13,9 @@ import org.osgi.framework.BundleException;
 import org.osgi.framework.Constants;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.framework.wiring.FrameworkWiring;
+import org.rmqtt.launcher.startup.FirstBundles;
+import org.rmqtt.launcher.startup.FirstClasses;
+import org.rmqtt.launcher.startup.SeenClasses;
 
 /**
  * Installs the bundles of a store: first what clients need, and the rest when somebody asks for it. Any thread, one at a time.

@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
+import org.rmqtt.launcher.startup.BundleStore;
+import org.rmqtt.launcher.startup.Preloader;
 import org.slf4j.LoggerFactory;
 
 /** {@code rmqttd}. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.List;
+import org.rmqtt.launcher.startup.BundleClasses;
 
 /**
  * {@code rmqttd store}: works on the folder of the session storage, which no node may have open. The plug-in's own classes do it.

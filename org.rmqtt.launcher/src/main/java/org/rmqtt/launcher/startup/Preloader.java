@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.IOException;
 import java.io.StringReader;
@@ -16,16 +16,16 @@ import org.xml.sax.helpers.DefaultHandler;
  * Does beside the start what the start would come to a moment later. The way to the first client is a single thread most of the
  * time, and another core has nothing to do.
  */
-final class Preloader {
+public final class Preloader {
     /** Something that is of use, and not needed. */
     @FunctionalInterface
-    interface Work {
+    public interface Work {
         void run() throws IOException;
     }
 
     private Preloader() {}
 
-    static Thread begin(String name, Work work) {
+    public static Thread begin(String name, Work work) {
         Thread thread = new Thread(
                 () -> {
                     try {
@@ -41,7 +41,7 @@ final class Preloader {
     }
 
     /** What the JDK sets up when it is used for the first time. */
-    static void setUpLibrary() throws IOException {
+    public static void setUpLibrary() throws IOException {
         // the lines of the log
         LineLayout.setUp();
         // the framework has the version of Java

@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

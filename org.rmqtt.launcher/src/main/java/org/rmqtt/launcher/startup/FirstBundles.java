@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,18 +18,18 @@ import org.osgi.framework.wiring.BundleWiring;
  * The names of the jars that have to be there before a client can connect. The first start with a store of bundles installs all,
  * looks which of them the broker is wired to, and writes that beside them; later ones install the others afterwards.
  */
-final class FirstBundles {
+public final class FirstBundles {
     private static final String FILE = ".first";
 
     private FirstBundles() {}
 
     /** What an earlier start has written, or nothing. */
-    static Set<String> read(Path store) throws IOException {
+    public static Set<String> read(Path store) throws IOException {
         return Set.copyOf(StoreFile.read(store.resolve(FILE)));
     }
 
     /** Writes it for later starts. */
-    static void write(Path store, Collection<Bundle> begun) throws IOException {
+    public static void write(Path store, Collection<Bundle> begun) throws IOException {
         StoreFile.write(store.resolve(FILE), neededBy(begun));
     }
 

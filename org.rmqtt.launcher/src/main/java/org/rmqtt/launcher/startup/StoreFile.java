@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.IOException;
 import java.nio.file.Files;

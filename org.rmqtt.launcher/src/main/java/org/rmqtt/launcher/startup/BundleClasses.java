@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,14 +12,14 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarInputStream;
 
 /** Classes of bundles in the executable jar, for tools that need no framework. Nothing is unpacked. */
-final class BundleClasses extends ClassLoader {
+public final class BundleClasses extends ClassLoader {
     private static final String SUFFIX = ".class";
 
     private final Map<String, byte[]> classes = new HashMap<>();
     private final Map<String, byte[]> texts = new HashMap<>();
 
     /** Loads the classes of the bundles whose file names begin with one of these. */
-    BundleClasses(List<String> bundles) throws IOException {
+    public BundleClasses(List<String> bundles) throws IOException {
         super(BundleClasses.class.getClassLoader());
         for (String name : BundleStore.names()) {
             if (bundles.stream().anyMatch(name::startsWith)) {
@@ -58,7 +58,7 @@ final class BundleClasses extends ClassLoader {
     }
 
     /** Runs a class that has {@code static int run(String[], PrintStream, PrintStream)}; gives its exit code. */
-    int run(String tool, List<String> arguments, PrintStream out, PrintStream err) throws IOException {
+    public int run(String tool, List<String> arguments, PrintStream out, PrintStream err) throws IOException {
         try {
             return (int) loadClass(tool)
                     .getMethod("run", String[].class, PrintStream.class, PrintStream.class)

@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.List;
  * The bundles inside the executable jar, unpacked once for each build into the data folder, from where the framework uses
  * them in place. That is quicker at every later start than copying them into the framework's cache.
  */
-final class BundleStore {
+public final class BundleStore {
     private static final String FOLDER = "bundles/";
     private static final String INDEX = "index";
     private static final String MARKER = ".build";
@@ -23,7 +23,7 @@ final class BundleStore {
     private BundleStore() {}
 
     /** The folder with the unpacked bundles. */
-    static Path prepare(Path dataDir) throws IOException {
+    public static Path prepare(Path dataDir) throws IOException {
         Path store = dataDir.resolve("bundles");
         List<String> index = readIndex();
         String build = String.join("\n", index);
@@ -63,12 +63,12 @@ final class BundleStore {
     }
 
     /** The file names of all bundles in the jar. */
-    static List<String> names() throws IOException {
+    public static List<String> names() throws IOException {
         return names(readIndex());
     }
 
     /** Opens a file beside the bundles. */
-    static InputStream open(String name) throws IOException {
+    public static InputStream open(String name) throws IOException {
         InputStream in = BundleStore.class.getClassLoader().getResourceAsStream(FOLDER + name);
         if (in == null) {
             throw new IOException("this jar has no " + FOLDER + name + "; it was not built as a whole");

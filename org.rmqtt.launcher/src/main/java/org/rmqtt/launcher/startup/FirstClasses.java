@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import org.osgi.framework.wiring.BundleWiring;
  * The classes of bundles that are loaded before a client can connect, in their order. The first start with a store of bundles
  * writes them beside it; later ones load them on a thread of their own, so that the one that starts the bundles finds them there.
  */
-final class FirstClasses {
+public final class FirstClasses {
     private static final String FILE = ".classes";
 
     /** Before the name of a jar; the classes below it are in it. */
@@ -27,13 +27,13 @@ final class FirstClasses {
     private Thread thread;
     private volatile boolean enough;
 
-    FirstClasses(Path store, Collection<Bundle> bundles) {
+    public FirstClasses(Path store, Collection<Bundle> bundles) {
         this.store = store;
         bundles.forEach(bundle -> jars.put(FirstBundles.jarOf(bundle), bundle));
     }
 
     /** Writes them for later starts. */
-    static void write(Path store, Collection<SeenClasses.Seen> seen) throws IOException {
+    public static void write(Path store, Collection<SeenClasses.Seen> seen) throws IOException {
         List<String> lines = new ArrayList<>();
         Bundle last = null;
         for (SeenClasses.Seen one : seen) {
@@ -47,7 +47,7 @@ final class FirstClasses {
     }
 
     /** Begins to load those that are written down. */
-    FirstClasses begin() {
+    public FirstClasses begin() {
         thread = Preloader.begin("rmqtt-classes", this::load);
         return this;
     }
@@ -78,7 +78,7 @@ final class FirstClasses {
     }
 
     /** Before the bundles go. */
-    void end() throws InterruptedException {
+    public void end() throws InterruptedException {
         enough = true;
         thread.join(END_MILLIS);
     }

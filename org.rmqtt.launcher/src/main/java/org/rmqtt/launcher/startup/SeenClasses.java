@@ -1,4 +1,4 @@
-package org.rmqtt.launcher;
+package org.rmqtt.launcher.startup;
 
 import java.util.Collection;
 import java.util.Collections;
@@ -12,7 +12,7 @@ import org.osgi.framework.hooks.weaving.WovenClass;
 import org.osgi.framework.wiring.BundleWiring;
 
 /** Which classes of bundles a run has loaded, in their order, each once. Any thread. */
-final class SeenClasses implements WeavingHook {
+public final class SeenClasses implements WeavingHook {
     /** A class of a bundle. */
     record Seen(Bundle bundle, String name) {}
 
@@ -26,7 +26,7 @@ final class SeenClasses implements WeavingHook {
      * @param first whether it has to be known which classes are loaded first
      * @param archived whether the JVM writes the classes into an archive when it ends
      */
-    SeenClasses(BundleContext context, boolean first, boolean archived) {
+    public SeenClasses(BundleContext context, boolean first, boolean archived) {
         this.archived = archived;
         registration = first || archived ? context.registerService(WeavingHook.class, this, null) : null;
     }
@@ -37,7 +37,7 @@ final class SeenClasses implements WeavingHook {
     }
 
     /** Those so far. Nobody asks a second time: unless all of them are wanted at the end, this is it. */
-    Collection<Seen> first() {
+    public Collection<Seen> first() {
         if (registration != null && !archived) {
             registration.unregister();
         }
@@ -48,7 +48,7 @@ final class SeenClasses implements WeavingHook {
      * Links all, if the JVM will write them. It leaves out those that it has not linked, such as what it only looks at to check
      * others, and a start with the archive would load these from their jars and check once more what names them.
      */
-    void link() {
+    public void link() {
         if (archived) {
             seen.forEach(SeenClasses::link);
         }
