@@ -5,14 +5,12 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Supplier;
 
 /**
  * Reads values of one PID; a bad one is an {@link IllegalArgumentException} that names PID, key, value and what is allowed.
- * Thread-safe.
+ * How a value is written and whether it is in range is up to {@link ValueType}, as it is for files. Thread-safe.
  *
  * @param pid the PID, for the messages
  */
@@ -48,7 +46,11 @@ public record Settings(String pid) {
         if (value == null || !isText && value.toString().isBlank()) {
             return key.absent();
         }
-        return read(key.name(), value, () -> key.type().convert(value));
+        return convert(key.name(), value, key.type());
+    }
+
+    private Object convert(String key, Object value, ValueType type) {
+        return read(key, value, () -> type.convert(value));
     }
 
     /** Some forms have a list for every key. */
@@ -75,10 +77,7 @@ public record Settings(String pid) {
     /** A duration from one to another, both included. */
     public Duration duration(String key, String value, String least, String most) {
         Duration duration = duration(key, value);
-        if (duration.compareTo(ConfigValues.parseDuration(least)) < 0
-                || duration.compareTo(ConfigValues.parseDuration(most)) > 0) {
-            throw bad(key, value, "it must be from " + least + " to " + most);
-        }
+        convert(key, value, new ValueType.Duration(least, most));
         return duration;
     }
 
@@ -92,11 +91,7 @@ public record Settings(String pid) {
 
     /** One of some words, in letters of any case. */
     public String oneOf(String key, String value, String... words) {
-        String word = value.toLowerCase(Locale.ROOT);
-        if (!List.of(words).contains(word)) {
-            throw bad(key, value, "it must be one of " + String.join(", ", words));
-        }
-        return word;
+        return (String) convert(key, value, new ValueType.OneOf(words));
     }
 
     /** A {@linkplain ConfigValues#parseSize size} in bytes. */
@@ -107,9 +102,7 @@ public record Settings(String pid) {
     /** A size in bytes from one to another, both included. */
     public long size(String key, String value, long least, long most) {
         long size = size(key, value);
-        if (size < least || size > most) {
-            throw bad(key, value, "it must be from " + least + " to " + most + " bytes");
-        }
+        convert(key, value, new ValueType.Size(Math.max(0, least) + "B", most + "B", false));
         return size;
     }
 

@@ -103,6 +103,20 @@ class SettingsTest {
     }
 
     @Test
+    void singleValuesAreReadAsThoseOfAnInterface() {
+        assertThat(SETTINGS.oneOf("strategy", "Round-Robin", "random", "round_robin"))
+                .isEqualTo("round_robin");
+        assertThat(SETTINGS.duration("interval", "24H", "1s", "1d")).hasDays(1);
+        assertThat(SETTINGS.size("max_size", "1K", 1024, Long.MAX_VALUE)).isEqualTo(1024);
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SETTINGS.duration("interval", "25h", "1s", "1d"))
+                .withMessage("org.example: interval = 25h: it must be from 1s to 1d");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> SETTINGS.size("max_size", "1K", 0, 1023))
+                .withMessage("org.example: max_size = 1K: it must be from 0B to 1023B");
+    }
+
+    @Test
     void secretsDoNotShowWhenSettingsAreLogged() {
         assertThat(SETTINGS.as(Config.class, Map.of("name", "secret"))).hasToString("org.example");
     }
