@@ -3,6 +3,7 @@ package org.rmqtt.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.rmqtt.api.cluster.ClusterTerms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -30,6 +31,21 @@ class SettingsTest {
         assertThat(settings.raft().timeoutMax()).isEqualTo(Duration.ofSeconds(2));
         assertThat(settings.raft().bind()).isEqualTo("127.0.0.1:3");
         assertThat(SettingsReader.remarks(Member.config(keys))).isEmpty();
+    }
+
+    @Test
+    void theCoreGetsTheKeysThatConcernIt() {
+        keys.putAll(Map.of(
+                "node__down__timeout", "2s",
+                "on__isolation", "close",
+                "raft_grpc__timeout", "3s",
+                "try__lock__timeout", "4s",
+                "node__grpc__batch__size", 5,
+                "node__grpc__client__concurrency__limit", 6));
+
+        assertThat(SettingsReader.terms(Member.config(keys)))
+                .isEqualTo(new ClusterTerms(
+                        Duration.ofSeconds(2), true, false, Duration.ofSeconds(3), Duration.ofSeconds(4), 5, 6));
     }
 
     @ParameterizedTest

@@ -16,6 +16,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
@@ -47,6 +48,7 @@ public final class RaftComponent implements Services {
     private final ServiceRegistration<Readiness> readiness;
     private volatile ClusterNode node;
     private volatile ServiceRegistration<Backup> backup;
+    private volatile ServiceRegistration<ClusterTerms> terms;
     private volatile String wrong = "";
 
     /**
@@ -68,21 +70,30 @@ public final class RaftComponent implements Services {
         this.machine = machine;
         CompletionStage<Void> ready;
         try {
-            begin(read(properties));
+            begin(take(properties));
             ready = node.ready();
         } catch (IllegalArgumentException e) {
             wrong = e.getMessage();
             LOG.error("the cluster does not begin until this is right: {}", wrong);
             ready = CompletableFuture.failedFuture(e);
         }
-        readiness = context.registerService(Readiness.class, ready(ready), new Hashtable<>());
+        readiness = context.registerService(Readiness.class, ready(ready), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
     }
 
-    private RaftSettings read(Map<String, Object> properties) {
+    /** Checks all values, and only then gives the core those that are its. */
+    private RaftSettings take(Map<String, Object> properties) {
         RaftConfig config = SettingsReader.CHECK.as(RaftConfig.class, properties);
         RaftSettings settings = SettingsReader.read(config, nodeId, data);
         SettingsReader.remarks(config).forEach(LOG::info);
+        withdrawTerms();
+        terms = context.registerService(ClusterTerms.class, SettingsReader.terms(config), null);
         return settings;
+    }
+
+    private void withdrawTerms() {
+        if (terms != null) {
+            terms.unregister();
+        }
     }
 
     private void begin(RaftSettings settings) {
@@ -115,7 +126,7 @@ public final class RaftComponent implements Services {
     void modified(Map<String, Object> properties) {
         RaftSettings settings;
         try {
-            settings = read(properties);
+            settings = take(properties);
         } catch (IllegalArgumentException e) {
             LOG.error("the settings of the cluster stay as they were: {}", e.getMessage());
             return;
@@ -135,6 +146,7 @@ public final class RaftComponent implements Services {
             backup.unregister();
             node.close();
         }
+        withdrawTerms();
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.rmqtt.cluster.raft.settings;
 
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
+import org.rmqtt.api.cluster.ClusterTerms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -56,6 +57,18 @@ public final class SettingsReader {
                 raft(config, nodeId, raftPeers, timeout, security),
                 snapshots(config),
                 health(config));
+    }
+
+    /** The keys that concern the core. */
+    public static ClusterTerms terms(RaftConfig config) {
+        return new ClusterTerms(
+                parseDuration(config.node__down__timeout()),
+                config.on__isolation().equals("close"),
+                config.subscribe__ack().equals("all"),
+                parseDuration(config.raft_grpc__timeout()),
+                parseDuration(config.try__lock__timeout()),
+                config.node__grpc__batch__size(),
+                config.node__grpc__client__concurrency__limit());
     }
 
     /** What the log should say about keys that mean something else here. */

@@ -1,0 +1,28 @@
+package org.rmqtt.api.cluster;
+
+import java.time.Duration;
+
+/**
+ * How the core is to work in a cluster with a {@link CommandLog}. The plug-in that has the log registers this as a service before
+ * its network and its log, and another one for each change. The last one holds, also when it has gone: a node leaves on the terms
+ * on which it was a member.
+ *
+ * @param downTimeout after how much silence a node is declared down
+ * @param closesOnIsolation whether clients are disconnected while there is no quorum
+ * @param subscribeWaitsForAll whether SUBACK waits until every node has applied the subscription
+ * @param subscribeLimit how long it waits for that
+ * @param handoverLimit how long a CONNECT waits for the session of another node
+ * @param batchSize items in a frame
+ * @param framesUnderWay how many frames of a lane may be without acknowledgement
+ */
+public record ClusterTerms(
+        Duration downTimeout,
+        boolean closesOnIsolation,
+        boolean subscribeWaitsForAll,
+        Duration subscribeLimit,
+        Duration handoverLimit,
+        int batchSize,
+        int framesUnderWay) {
+    /** The {@code Readiness} service of that plug-in has this property: the core asks it why there is no log. */
+    public static final String READINESS = "rmqtt.cluster.log";
+}
