@@ -6,6 +6,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.mqtt.Origin;
 
 /** rmqtt-bridge-origin: while it runs, what bridges have brought does not go out by a bridge. They are known by their client ids. */
@@ -17,6 +18,9 @@ public final class BridgeOrigin {
     /** Empty while it does not run. */
     private static volatile List<String> markers = List.of();
 
+    @MoreKeys(
+            withoutEffect =
+                    @MoreKeys.NoEffect(names = "attr_key", why = "the bridges ask this plug-in, and no attribute"))
     @interface Config {
         String ingress__marker() default ":ingress:";
 

@@ -24,7 +24,8 @@ record CheckRequest(CommandLineOptions node) implements ToolRequest {
         List<String> arguments = new ArrayList<>(List.of(
                 Objects.toString(NodeDirectories.of(node).configFile(), ""),
                 dataDir.toString(),
-                String.join(",", plugins())));
+                String.join(",", plugins()),
+                String.join(",", BundleStore.resources())));
         node.overrides().forEach((key, value) -> arguments.add(key + "=" + value));
         return new BundleClasses(List.of("org.rmqtt.config-", "org.rmqtt.api-")).run(TOOL, arguments, out, err);
     }

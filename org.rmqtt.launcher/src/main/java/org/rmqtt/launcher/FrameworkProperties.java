@@ -2,6 +2,7 @@ package org.rmqtt.launcher;
 
 import java.util.HashMap;
 import java.util.Map;
+import org.rmqtt.launcher.startup.BundleStore;
 
 /** The properties of the framework. */
 final class FrameworkProperties {
@@ -26,6 +27,8 @@ final class FrameworkProperties {
         }
         properties.put("rmqtt.version", Version.text());
         properties.put("rmqtt.data.dir", directories.dataDir().toString());
+        properties.put(
+                "rmqtt.bundles.dir", BundleStore.folder(directories.dataDir()).toString());
         if (directories.configFile() != null) {
             properties.put("rmqtt.config.file", directories.configFile().toString());
         }

@@ -9,6 +9,8 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.condition.Condition;
+import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -24,6 +26,19 @@ import org.rmqtt.topic.rule.AutoFilter;
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 public final class AutoSubscription extends TopicPlugin implements AutoSubscriber {
     private static final String NAME = "rmqtt-auto-subscription";
+
+    /** The keys of its file: tables in a list, and the list without any. */
+    @MoreKeys(
+            families = {
+                @MoreKeys.Key(name = "subscribes", type = String[].class),
+                @MoreKeys.Key(name = "subscribes\\.\\d+\\.topic_filter"),
+                @MoreKeys.Key(
+                        name = "subscribes\\.\\d+\\.(qos|retain_handling)",
+                        type = int.class,
+                        takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "subscribes\\.\\d+\\.(no_local|retain_as_published)", type = boolean.class)
+            })
+    @interface Config {}
 
     private volatile List<AutoFilter> filters = List.of();
 

@@ -16,6 +16,7 @@ import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
@@ -41,6 +42,12 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
 
     /** The keys beside {@code rules}. */
     @ObjectClassDefinition(name = "RMQTT topic rewrite", description = "The rules are in its file. All live.")
+    // a list without tables is a key of its own
+    @MoreKeys(
+            families = {
+                @MoreKeys.Key(name = "rules", type = String[].class),
+                @MoreKeys.Key(name = "rules\\.\\d+\\.(action|source_topic_filter|dest_topic|regex)")
+            })
     public @interface Config {
         /** Its place among interceptors. */
         @AttributeDefinition(name = "Priority", description = "The higher, the earlier among interceptors.")

@@ -23,6 +23,12 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
                 .toList();
     }
 
+    /** One that is no method, and so has no default. */
+    public static DeclaredKey of(MoreKeys.Key key) {
+        return new DeclaredKey(
+                key.name(), type(key.type(), key.takes()), null, key.takes().change());
+    }
+
     static DeclaredKey of(Method method) {
         Takes takes = method.getAnnotation(Takes.class);
         return new DeclaredKey(
@@ -42,7 +48,8 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
             return new ValueType.Flag();
         }
         if (type == String[].class) {
-            return new ValueType.Texts();
+            boolean keepsBlanks = takes != null && takes.value() == Takes.Form.CHOICES;
+            return keepsBlanks ? new ValueType.Choices() : new ValueType.Texts();
         }
         if (type == int.class) {
             return whole(takes == null ? "" : takes.from(), takes == null ? "" : takes.to());
@@ -68,7 +75,7 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
             return new ValueType.OneOf(takes.words());
         }
         return switch (takes.value()) {
-            case TEXT -> new ValueType.Text();
+            case TEXT, CHOICES -> new ValueType.Text();
             case DURATION -> new ValueType.Duration(takes.from(), takes.to());
             case SIZE -> new ValueType.Size(takes.from(), takes.to(), false);
             case SIZE_OR_ZERO -> new ValueType.Size(takes.from(), takes.to(), true);

@@ -41,7 +41,7 @@ public record Settings(String pid) {
     }
 
     private Object value(DeclaredKey key, Object written) {
-        Object value = key.type() instanceof ValueType.Texts ? written : single(written);
+        Object value = key.absent() instanceof String[] ? written : single(written);
         boolean isText = key.type() instanceof ValueType.Text || key.type() instanceof ValueType.Rate;
         if (value == null || !isText && value.toString().isBlank()) {
             return key.absent();

@@ -32,10 +32,12 @@ public @interface Takes {
         /** As a number and a period, such as {@code 1000,1s}. */
         RATE,
         /** As host and port. */
-        ADDRESS
+        ADDRESS,
+        /** For a list: one text is a list of one, and is not split at its blanks. */
+        CHOICES
     }
 
-    /** The form of a text; numbers, flags and lists have none. */
+    /** The form of a text; numbers and flags have none. */
     Form value() default Form.TEXT;
 
     /** The least value, written as in a file. */

@@ -3,10 +3,12 @@ package org.rmqtt.auth.http;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-auth-http.toml}. */
 @ObjectClassDefinition(name = "RMQTT HTTP authentication", description = "All live.")
+@MoreKeys(families = @MoreKeys.Key(name = "(http_headers|http_(auth|acl)_req\\.(headers|params))\\..+"))
 @interface HttpConfig {
     /** Asked about each CONNECT. */
     @AttributeDefinition(name = "http_auth_req.url", description = "Asked about each CONNECT.", required = false)

@@ -3,10 +3,14 @@ package org.rmqtt.auth.jwt;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-auth-jwt.toml}. */
 @ObjectClassDefinition(name = "RMQTT JWT authentication", description = "All live.")
+@MoreKeys(
+        families =
+                @MoreKeys.Key(name = "validate_claims\\..+", type = String[].class, takes = @Takes(Takes.Form.CHOICES)))
 @interface JwtConfig {
     /** Where CONNECT has the token. */
     @AttributeDefinition(name = "from", description = "Where CONNECT has the token.")

@@ -3,10 +3,16 @@ package org.rmqtt.cluster.broadcast;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-cluster-broadcast.toml}. */
 @ObjectClassDefinition(name = "RMQTT broadcast cluster", description = "Nodes without a quorum. All live.")
+@MoreKeys(
+        withoutEffect = {
+            @MoreKeys.NoEffect(names = "task_exec_queue_workers", why = "the session loops do the work"),
+            @MoreKeys.NoEffect(names = "task_exec_queue_max", why = "queue.max_messages bounds what waits for a node")
+        })
 @interface BroadcastConfig {
     @AttributeDefinition(
             name = "node_grpc_addrs",

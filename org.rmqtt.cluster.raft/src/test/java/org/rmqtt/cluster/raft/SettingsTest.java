@@ -3,7 +3,6 @@ package org.rmqtt.cluster.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.rmqtt.api.cluster.ClusterTerms;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -11,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.settings.SettingsReader;
 

@@ -20,6 +20,7 @@ import org.rmqtt.config.key.BridgeKeys;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
@@ -32,28 +33,31 @@ import org.rmqtt.config.toml.TomlLiteral;
 
 /** Prints what each key of a configuration does here, and what is wrong. */
 public final class ConfigCheck {
-    private static final int FIRST_OVERRIDE = 3;
+    private static final int FIRST_OVERRIDE = 4;
     private static final int SHOWN_CHARS = 100;
 
     private final Manual manual = new Manual("configuration.md");
     private final Manual bridges = new Manual("bridges.md");
     private final List<Problem> problems = new ArrayList<>();
     private final PrintStream out;
+    private final PluginCatalog catalog;
     private Loaded loaded;
 
-    private ConfigCheck(PrintStream out) throws IOException {
+    private ConfigCheck(PrintStream out, PluginCatalog catalog) throws IOException {
         this.out = out;
+        this.catalog = catalog;
     }
 
     /**
      * Checks.
      *
-     * @param arguments the file or an empty text, the data folder, the names of all plug-ins with commas, and {@code key=value} for
-     *     each option
+     * @param arguments the file or an empty text, the data folder, the names of all plug-ins with commas, the resources that are
+     *     bundles with commas, and {@code key=value} for each option
      * @return 0 if all is well, 1 with warnings, 2 with errors
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) throws IOException {
-        ConfigCheck check = new ConfigCheck(out);
+        ConfigCheck check = new ConfigCheck(
+                out, PluginCatalog.inResources(ConfigCheck.class.getClassLoader(), List.of(arguments[3].split(","))));
         Map<String, String> options = Arrays.stream(arguments)
                 .skip(FIRST_OVERRIDE)
                 .map(each -> each.split("=", 2))
@@ -73,7 +77,7 @@ public final class ConfigCheck {
     }
 
     private void read(Sources sources, List<String> bundled) {
-        loaded = Loader.load(sources);
+        loaded = Loader.load(sources, catalog);
         Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
         Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
         started.addAll(DefaultPlugins.FIRST);
@@ -140,7 +144,7 @@ public final class ConfigCheck {
         if (BridgeKeys.has(plugin)) {
             return ofBridge(plugin, path, value);
         }
-        Section section = Catalog.plugin(plugin);
+        Section section = catalog.of(plugin);
         return section == null ? null : meaning(section.key(path), section.pid(), "# " + plugin + ".toml", path);
     }
 

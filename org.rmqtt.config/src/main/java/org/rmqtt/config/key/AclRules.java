@@ -6,13 +6,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.rmqtt.acl.rule.Rule;
-import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.toml.TomlLiteral;
 
 /** The key {@code rules} of {@code rmqtt-acl}. A file has a list of lists; Config Admin has each rule as a text, written as in the file. */
 public final class AclRules {
+    /** The plug-in. */
+    public static final String PLUGIN = "rmqtt-acl";
+
     /** The key itself. */
-    public static final Key KEY = Key.of("rules", new ValueType.Texts());
+    public static final String KEY = "rules";
 
     private AclRules() {}
 
@@ -24,6 +26,11 @@ public final class AclRules {
      * @param isFatal false if the rule can be read, and is about nobody
      */
     public record Flaw(int index, String text, boolean isFatal) {}
+
+    /** Whether this is the key; the plug-in is null for {@code rmqtt.toml}. */
+    public static boolean is(String plugin, String key) {
+        return PLUGIN.equals(plugin) && KEY.equals(key);
+    }
 
     /** Those that hold where no file has any. */
     public static String[] defaults() {

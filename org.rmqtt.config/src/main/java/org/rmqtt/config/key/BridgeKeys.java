@@ -2,19 +2,11 @@ package org.rmqtt.config.key;
 
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.api.config.ValueType;
 import org.rmqtt.bridge.settings.Schema;
 import org.rmqtt.bridge.settings.Schemas;
 
 /** The keys of the bridges, which are tables in lists, and are checked together. */
 public final class BridgeKeys {
-    static final String ORIGIN = "rmqtt-bridge-origin";
-    static final Section OF_ORIGIN = new Section(
-            "org.rmqtt.bridge.origin",
-            Key.of("ingress_marker", new ValueType.Text()),
-            Key.of("egress_marker", new ValueType.Text()),
-            Key.without("attr_key", "the bridges ask this plug-in, and no attribute"));
-
     private BridgeKeys() {}
 
     /** Whether a plug-in has bridges. */

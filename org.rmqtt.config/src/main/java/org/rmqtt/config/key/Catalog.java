@@ -2,10 +2,12 @@ package org.rmqtt.config.key;
 
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.config.ValueType;
 
-/** All keys of {@code rmqtt.toml} and of the files of built-in plug-ins: RMQTT's names, and a few of our own. */
+/**
+ * The keys of {@code rmqtt.toml} and of the core's other files: RMQTT's names, and a few of our own. Plug-ins bring theirs, see {@link
+ * PluginCatalog}.
+ */
 public final class Catalog {
     private static final ValueType TEXT = new ValueType.Text();
     private static final ValueType BOOL = new ValueType.Flag();
@@ -154,16 +156,7 @@ public final class Catalog {
 
     private static final String NO_STORE = "retained messages are kept where rmqtt-session-storage keeps sessions";
 
-    private static final String NO_HISTORY_STORE = "the history is a file of the data folder";
-    private static final String HOOK_EVENTS = "(session_(created|terminated|subscribed|unsubscribed)"
-            + "|client_(connect|connack|connected|disconnected|subscribe|unsubscribe)"
-            + "|message_(publish|delivered|acked|dropped)|offline_message|alarm_(raised|cleared))";
-
-    private static final Map<String, Section> PLUGINS = Map.of(
-            "rmqtt-cluster-raft",
-            ClusterKeys.SECTION,
-            Broadcast.PLUGIN,
-            ClusterKeys.BROADCAST,
+    private static final Map<String, Section> OF_THE_CORE = Map.of(
             "rmqtt-retainer",
             new Section(
                             "org.rmqtt.retainer",
@@ -187,84 +180,7 @@ public final class Catalog {
                                     "local",
                                     "hash_clientid",
                                     "hash_topic")),
-                    Key.of("sticky_cache_size", POSITIVE)),
-            "rmqtt-session-storage",
-            new Section(
-                    "org.rmqtt.session.storage",
-                    Key.of("storage.type", new ValueType.OneOf("disk", "sled", "ram", "redis", "redis-cluster")),
-                    Key.of("storage.disk.path", TEXT),
-                    Key.of("storage.disk.max_size", new ValueType.Size("16MB", "1000000GB", true)),
-                    Key.of("storage.sled.path", TEXT),
-                    Key.of("storage.redis.url", TEXT),
-                    Key.of("storage.redis.prefix", TEXT),
-                    Key.of("storage.redis-cluster.urls", new ValueType.Texts()),
-                    Key.of("storage.redis-cluster.prefix", TEXT),
-                    Key.of("backend_timeout", new ValueType.Duration("0", "1h")),
-                    Key.without("storage.sled.cache_capacity", "the system keeps in memory what is read often")),
-            "rmqtt-message-storage",
-            new Section(
-                    "org.rmqtt.message.storage",
-                    Key.of("storage.type", new ValueType.OneOf("ram", "disk", "sled", "redis", "redis-cluster")),
-                    Key.of("storage.ram.cache_capacity", new ValueType.Size("1MB", "1000GB", false)),
-                    Key.of("storage.ram.cache_max_count", POSITIVE),
-                    Key.of("storage.ram.queue_max", POSITIVE),
-                    Key.of("storage.redis.url", TEXT),
-                    Key.of("storage.redis.prefix", TEXT),
-                    Key.of("storage.redis-cluster.urls", new ValueType.Texts()),
-                    Key.of("storage.redis-cluster.prefix", TEXT),
-                    Key.of("backend_timeout", new ValueType.Duration("0", "1h")),
-                    Key.of("message_expiry_interval", LIFETIME),
-                    Key.without("storage.ram.encode", "messages are kept as they are"),
-                    Key.without("cleanup_count", "messages go one by one, as their lifetime ends")),
-            "rmqtt-sys-topic",
-            new Section(
-                    "org.rmqtt.sys.topic",
-                    Key.of("publish_qos", new ValueType.Whole(0, 2)),
-                    Key.of("publish_interval", new ValueType.Duration("1s", "1d")),
-                    Key.of("message_expiry_interval", LIFETIME)),
-            "rmqtt-opentelemetry",
-            new Section(
-                    "org.rmqtt.opentelemetry",
-                    Key.of("endpoint", TEXT),
-                    Key.of("interval", new ValueType.Duration("1s", "1h")),
-                    Key.of("timeout", new ValueType.Duration("100ms", "5m")),
-                    Key.of("headers", new ValueType.Texts()),
-                    Key.of("compression", new ValueType.OneOf("none", "gzip")),
-                    Key.of("ca_certificate", TEXT)),
-            "rmqtt-http-api",
-            new Section(
-                            "org.rmqtt.http.api",
-                            Key.of("http_laddr", new ValueType.Address()),
-                            Key.of("http_bearer_token", TEXT),
-                            Key.of("max_row_limit", POSITIVE),
-                            Key.of("max_body_size", new ValueType.Size("1KB", "256MB", false)),
-                            Key.of("http_request_log", BOOL),
-                            Key.of("metrics_sample_interval", new ValueType.Duration("1s", "31d")),
-                            Key.of("history_retention", new ValueType.Duration("1m", "31d")),
-                            Key.of("message_expiry_interval", new ValueType.Duration("0", "31d")),
-                            Key.without("workers", "Jetty has its own pool"),
-                            Key.without("http_reuseaddr", "Jetty sets it"),
-                            Key.without("http_reuseport", "Jetty does not share its port"),
-                            Key.without("message_type", "nodes ask each other by subject, over the cluster's network"),
-                            Key.without("prometheus_metrics_cache_interval", "figures are cheap to read"),
-                            Key.without("dashboard_static_dir", "the dashboard is in the bundle"),
-                            Key.without("flush_interval", "the history is written once a minute"))
-                    .withoutFamily("storage\\..+", NO_HISTORY_STORE),
-            "rmqtt-web-hook",
-            new Section(
-                            "org.rmqtt.web.hook",
-                            Key.of("urls", new ValueType.Texts()),
-                            Key.of("worker_threads", new ValueType.Whole(1, 64)),
-                            Key.of("queue_capacity", new ValueType.Whole(1, 10_000_000)),
-                            Key.of("concurrency_limit", new ValueType.Whole(1, 4096)),
-                            Key.of("batch_size", new ValueType.Whole(1, 10_000)),
-                            Key.of("http_timeout", new ValueType.Duration("1ms", "1d")),
-                            Key.of("retry_max_elapsed_time", new ValueType.Duration("1ms", "1d")),
-                            Key.of("retry_multiplier", new ValueType.Decimal(1, 100)),
-                            Key.of("hmac_secret", TEXT))
-                    .withAlias("http_urls", "urls")
-                    .withFamily("rule\\." + HOOK_EVENTS + "\\.\\d{1,4}\\.action", TEXT)
-                    .withFamily("rule\\." + HOOK_EVENTS + "\\.\\d{1,4}\\.(urls|topics)", new ValueType.Texts()));
+                    Key.of("sticky_cache_size", POSITIVE)));
 
     private Catalog() {}
 
@@ -278,10 +194,8 @@ public final class Catalog {
         return LISTENER;
     }
 
-    /** The keys of a plug-in whose file is known here, or null. */
-    public static Section plugin(String name) {
-        return name.equals(BridgeKeys.ORIGIN)
-                ? BridgeKeys.OF_ORIGIN
-                : PLUGINS.getOrDefault(name, SecurityKeys.SECTIONS.getOrDefault(name, TopicKeys.SECTIONS.get(name)));
+    /** The keys of what RMQTT has as a plug-in and is a part of the core here, or null. */
+    static Section ofTheCore(String plugin) {
+        return OF_THE_CORE.get(plugin);
     }
 }

@@ -5,7 +5,8 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.regex.Pattern;
-import org.rmqtt.api.config.ValueType;
+import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.MoreKeys;
 
 /** The keys of one PID. */
 public final class Section {
@@ -16,24 +17,49 @@ public final class Section {
 
     Section(String pid, Key... keys) {
         this.pid = pid;
-        Arrays.stream(keys).forEach(key -> this.keys.put(key.name(), key));
+        Arrays.stream(keys).forEach(this::add);
     }
 
-    /** The same with keys whose names have a form, such as those of tables in a list. */
-    Section withFamily(String form, ValueType type) {
-        families.put(Pattern.compile(form), Key.of(form, type));
-        return this;
+    /** The keys that a settings interface declares, as methods and with {@link MoreKeys}. */
+    static Section of(String pid, Class<?> settings) {
+        Section section = new Section(pid);
+        DeclaredKey.of(settings).forEach(key -> section.add(Key.of(key.name(), key.type())));
+        MoreKeys more = settings.getAnnotation(MoreKeys.class);
+        if (more != null) {
+            section.add(more);
+        }
+        return section;
+    }
+
+    private void add(Key key) {
+        keys.put(key.name(), key);
+    }
+
+    private void add(MoreKeys more) {
+        for (MoreKeys.Key key : more.keys()) {
+            add(Key.of(key.name(), DeclaredKey.of(key).type()));
+        }
+        for (MoreKeys.Key family : more.families()) {
+            families.put(
+                    Pattern.compile(family.name()),
+                    Key.of(family.name(), DeclaredKey.of(family).type()));
+        }
+        for (MoreKeys.NoEffect idle : more.withoutEffect()) {
+            for (String name : idle.names()) {
+                add(Key.without(name, idle.why()));
+            }
+            for (String form : idle.families()) {
+                withoutFamily(form, idle.why());
+            }
+        }
+        for (MoreKeys.Alias alias : more.aliases()) {
+            aliases.put(alias.name(), alias.of());
+        }
     }
 
     /** The same with keys whose names have a form, and which have no effect. */
     Section withoutFamily(String form, String meaning) {
         families.put(Pattern.compile(form), Key.without(form, meaning));
-        return this;
-    }
-
-    /** The same with another name that people use for a key. */
-    Section withAlias(String alias, String name) {
-        aliases.put(alias, name);
         return this;
     }
 

@@ -5,35 +5,14 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.LongStream;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.api.config.ValueType;
 import org.rmqtt.topic.rule.AutoFilter;
 import org.rmqtt.topic.rule.RewriteRules;
 import org.rmqtt.topic.rule.Row;
 
-/** The keys of the plug-ins that work on topics. */
+/** The lists of tables of the plug-ins that work on topics, which are checked together. */
 public final class TopicKeys {
     private static final String REWRITE = "rmqtt-topic-rewrite";
     private static final String AUTO = "rmqtt-auto-subscription";
-    private static final ValueType TEXT = new ValueType.Text();
-    private static final ValueType BOOL = new ValueType.Flag();
-
-    /** By the name of the plug-in. A list without tables is a key of its own. */
-    public static final Map<String, Section> SECTIONS = Map.of(
-            REWRITE,
-            new Section(
-                            "org.rmqtt.topic.rewrite",
-                            Key.of("priority", new ValueType.Limit(0)),
-                            Key.of("restore_topics", BOOL))
-                    .withFamily("rules", new ValueType.Texts())
-                    .withFamily("rules\\.\\d+\\.(action|source_topic_filter|dest_topic|regex)", TEXT),
-            AUTO,
-            new Section("org.rmqtt.auto.subscription")
-                    .withFamily("subscribes", new ValueType.Texts())
-                    .withFamily("subscribes\\.\\d+\\.topic_filter", TEXT)
-                    .withFamily("subscribes\\.\\d+\\.(qos|retain_handling)", new ValueType.Whole(0, 2))
-                    .withFamily("subscribes\\.\\d+\\.(no_local|retain_as_published)", BOOL),
-            "rmqtt-p2p-messaging",
-            new Section("org.rmqtt.p2p.messaging", Key.of("mode", new ValueType.OneOf("prefix", "suffix", "both"))));
 
     private TopicKeys() {}
 
@@ -51,7 +30,7 @@ public final class TopicKeys {
     }
 
     /** The keys of the rules or subscriptions that some paths are in, and of one more. */
-    public static List<DeclaredKey> declared(String plugin, Set<String> paths) {
+    public static List<DeclaredKey> declared(String plugin, Section section, Set<String> paths) {
         List<String> forms =
                 switch (plugin) {
                     case REWRITE ->
@@ -64,8 +43,7 @@ public final class TopicKeys {
         return LongStream.rangeClosed(0, tables)
                 .boxed()
                 .flatMap(table -> forms.stream().map(form -> form.replace("#", table.toString())))
-                .map(path ->
-                        new DeclaredKey(path, SECTIONS.get(plugin).key(path).type(), null, ""))
+                .map(path -> new DeclaredKey(path, section.key(path).type(), null, ""))
                 .toList();
     }
 }

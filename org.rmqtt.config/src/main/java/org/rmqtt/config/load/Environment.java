@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
 /**
@@ -46,6 +47,7 @@ final class Environment {
     private final Collection<String> mainPaths;
     private final Collection<String> listeners;
     private final Map<String, ? extends Collection<String>> plugins;
+    private final PluginCatalog catalog;
 
     /**
      * A reader that knows what is there.
@@ -53,14 +55,17 @@ final class Environment {
      * @param mainPaths the paths of {@code rmqtt.toml} that are no listener's
      * @param listeners kind, dot and name of those in files
      * @param plugins the paths in files of plug-ins
+     * @param catalog the keys that plug-ins bring
      */
     Environment(
             Collection<String> mainPaths,
             Collection<String> listeners,
-            Map<String, ? extends Collection<String>> plugins) {
+            Map<String, ? extends Collection<String>> plugins,
+            PluginCatalog catalog) {
         this.mainPaths = mainPaths;
         this.listeners = listeners;
         this.plugins = plugins;
+        this.catalog = catalog;
     }
 
     /** The settings among variables, by their names. */
@@ -132,7 +137,7 @@ final class Environment {
                     .filter(name -> flat(name).equals(beginning))
                     .findFirst()
                     .orElse(beginning.replace('_', '-'));
-            Section section = Catalog.plugin(plugin);
+            Section section = catalog.of(plugin);
             if (section != null || plugins.containsKey(plugin)) {
                 String key = flat.substring(end + 1);
                 List<String> known = new ArrayList<>();

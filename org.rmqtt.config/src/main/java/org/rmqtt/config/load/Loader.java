@@ -16,6 +16,7 @@ import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.key.TopicKeys;
 import org.rmqtt.config.load.Findings.Where;
@@ -30,11 +31,11 @@ public final class Loader {
     private static final Set<String> RAFT_OPTIONS =
             Set.of("node_grpc_addrs", "raft_peer_addrs", "leader_id", "bootstrap_majority");
     private static final String RAFT_PLUGIN = "rmqtt-cluster-raft";
-    private static final String ACL = "rmqtt-acl";
     private static final String EVERYWHERE = "0.0.0.0:1883";
     private static final String HTTP_PID = "org.apache.felix.http";
 
     private final Sources sources;
+    private final PluginCatalog catalog;
     private final Map<String, Map<String, Value>> values = new LinkedHashMap<>();
     private final Findings findings = new Findings();
 
@@ -46,13 +47,14 @@ public final class Loader {
     /** Where the keys of each plug-in stand. */
     private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
-    private Loader(Sources sources) {
+    private Loader(Sources sources, PluginCatalog catalog) {
         this.sources = sources;
+        this.catalog = catalog;
     }
 
     /** Loads; what is wrong is among the problems. */
-    public static Loaded load(Sources sources) {
-        Loader loader = new Loader(sources);
+    public static Loaded load(Sources sources, PluginCatalog catalog) {
+        Loader loader = new Loader(sources, catalog);
         loader.defaults();
         loader.files();
         loader.environment();
@@ -73,12 +75,18 @@ public final class Loader {
         // so that its component never begins without those of a file, in another folder
         put(KeyCatalog.pid("rmqtt-session-storage"), "storage.type", "disk", Source.DEFAULT);
         // nor one of these, with a door open
-        put(KeyCatalog.pid(ACL), AclRules.KEY.name(), AclRules.defaults(), Source.DEFAULT);
-        for (String plugin :
-                List.of("rmqtt-auth-file", "rmqtt-auth-http", "rmqtt-auth-jwt", "rmqtt-ban", Broadcast.PLUGIN)) {
+        put(KeyCatalog.pid(AclRules.PLUGIN), AclRules.KEY, AclRules.defaults(), Source.DEFAULT);
+        for (String plugin : List.of(
+                "rmqtt-auth-file",
+                "rmqtt-auth-http",
+                "rmqtt-auth-jwt",
+                "rmqtt-ban",
+                Broadcast.PLUGIN,
+                "rmqtt-topic-rewrite",
+                "rmqtt-auto-subscription",
+                "rmqtt-p2p-messaging")) {
             values.put(KeyCatalog.pid(plugin), new LinkedHashMap<>());
         }
-        TopicKeys.SECTIONS.values().forEach(section -> values.put(section.pid(), new LinkedHashMap<>()));
     }
 
     private void put(String pid, String property, Object value, Source source) {
@@ -188,26 +196,27 @@ public final class Loader {
     private void rules(String path, Object raw, Source source, Function<String, Where> places) {
         try {
             // a table in the list has made keys of its own
-            String[] rules = AclRules.texts(path.equals(AclRules.KEY.name()) ? raw : null);
+            String[] rules = AclRules.texts(path.equals(AclRules.KEY) ? raw : null);
             AclRules.flaws(rules)
                     .forEach(flaw -> findings.add(
                             flaw.isFatal() ? Severity.ERROR : Severity.FLAW,
                             places.apply(path + "." + flaw.index()),
                             flaw.text()));
-            put(KeyCatalog.pid(ACL), path, rules, source);
+            put(KeyCatalog.pid(AclRules.PLUGIN), path, rules, source);
         } catch (IllegalArgumentException e) {
             findings.add(Severity.ERROR, places.apply(path), e.getMessage());
         }
     }
 
     private void plugin(String plugin, String path, Object raw, Source source, Function<String, Where> places) {
-        if (plugin.equals(ACL) && (path + ".").startsWith(AclRules.KEY.name() + ".")) {
+        if (plugin.equals(AclRules.PLUGIN) && (path + ".").startsWith(AclRules.KEY + ".")) {
             rules(path, raw, source, places);
             return;
         }
         Where where = places.apply(path);
         keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
-        Section known = Catalog.plugin(plugin);
+        // the keys of a bridge are checked together, later
+        Section known = BridgeKeys.has(plugin) ? null : catalog.of(plugin);
         if (known == null) {
             put(KeyCatalog.pid(plugin), path, plain(raw), source);
             return;
@@ -294,7 +303,7 @@ public final class Loader {
                         files.stream()
                                 .flatMap(file -> file.values().keySet().stream())
                                 .toList()));
-        Environment environment = new Environment(mainPaths(), List.copyOf(listeners.keySet()), plugins);
+        Environment environment = new Environment(mainPaths(), List.copyOf(listeners.keySet()), plugins, catalog);
         for (Environment.Setting setting : environment.read(sources.environment())) {
             Where where = findings.at("environment variable " + setting.variable());
             if (setting.plugin() == null) {

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
 /** Where a property of a PID stands in the files. */
@@ -22,7 +23,7 @@ public final class Paths {
     public record Place(String plugin, String path, Key key) {}
 
     /** The place of a property, or nothing if the PID has no file. */
-    public static Optional<Place> of(String pid, String property) {
+    public static Optional<Place> of(String pid, String property, PluginCatalog catalog) {
         if (pid.startsWith(LISTENER_PREFIX)) {
             String listener = pid.substring(LISTENER_PREFIX.length());
             return Optional.of(new Place(
@@ -40,7 +41,7 @@ public final class Paths {
             return Optional.empty();
         }
         String plugin = pid.substring("org.".length()).replace('.', '-');
-        Section known = Catalog.plugin(plugin);
+        Section known = catalog.of(plugin);
         return Optional.of(new Place(plugin, property, known == null ? null : known.key(property)));
     }
 }

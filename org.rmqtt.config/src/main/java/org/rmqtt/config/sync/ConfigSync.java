@@ -23,6 +23,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Problem;
@@ -45,6 +46,7 @@ public final class ConfigSync implements ConfigurationListener {
 
     private final BundleContext context;
     private final ConfigFiles files;
+    private final PluginCatalog catalog;
     private final Installer installer;
     private final WriteBack writeBack;
     private final HttpKeystore keystore;
@@ -66,8 +68,9 @@ public final class ConfigSync implements ConfigurationListener {
         Path data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
+        catalog = PluginCatalog.inFolder(context.getProperty(PluginCatalog.FOLDER));
         installer = new Installer(admin, new Defaults(context));
-        writeBack = new WriteBack(files);
+        writeBack = new WriteBack(files, catalog);
         keystore = new HttpKeystore(data);
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread worker = new Thread(task, "rmqtt-config");
@@ -121,7 +124,7 @@ public final class ConfigSync implements ConfigurationListener {
         try {
             Map<Path, FileText> texts = files.texts();
             watch = new EditWatch(files.main(), texts);
-            loaded = Loader.load(files.sources(texts));
+            loaded = Loader.load(files.sources(texts), catalog);
             report(loaded, List.of());
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("{}", e.getMessage());
@@ -201,7 +204,7 @@ public final class ConfigSync implements ConfigurationListener {
     private void reload(Map<Path, FileText> texts) throws IOException {
         Loaded fresh;
         try {
-            fresh = Loader.load(files.sources(texts));
+            fresh = Loader.load(files.sources(texts), catalog);
         } catch (IllegalArgumentException e) {
             LOG.error("the edit is not taken and the old configuration stays in force: {}", e.getMessage());
             return;

@@ -3,21 +3,31 @@ package org.rmqtt.config.sync;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.osgi.framework.BundleContext;
+import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.bridge.settings.Schemas;
 import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.key.BridgeKeys;
-import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.Nearest;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.key.TopicKeys;
 
 /** The keys of plug-ins for those who set them at run time. */
 @Component
 public final class PluginKeys implements KeyCatalog {
+    private final PluginCatalog catalog;
+
+    /** For the bundles that the launcher has. */
+    @Activate
+    public PluginKeys(BundleContext context) {
+        catalog = PluginCatalog.inFolder(context.getProperty(PluginCatalog.FOLDER));
+    }
+
     @Override
     public Object convert(String plugin, String name, Object value) {
         if (BridgeKeys.has(plugin)) {
@@ -28,7 +38,7 @@ public final class PluginKeys implements KeyCatalog {
                         throw new IllegalArgumentException(found.text());
                     });
         }
-        Section section = Catalog.plugin(plugin);
+        Section section = catalog.of(plugin);
         if (section == null) {
             return value instanceof List<?> list
                     ? list.stream().map(String::valueOf).toArray(String[]::new)
@@ -43,7 +53,7 @@ public final class PluginKeys implements KeyCatalog {
         if (!key.acts()) {
             throw new IllegalArgumentException(name + " has no effect: " + key.meaning());
         }
-        if (key == AclRules.KEY) {
+        if (AclRules.is(plugin, name)) {
             return AclRules.checked(value);
         }
         try {
@@ -63,6 +73,8 @@ public final class PluginKeys implements KeyCatalog {
 
     @Override
     public List<DeclaredKey> tableKeys(String plugin, Set<String> present) {
-        return BridgeKeys.has(plugin) ? Schemas.of(plugin).declared(present) : TopicKeys.declared(plugin, present);
+        return BridgeKeys.has(plugin)
+                ? Schemas.of(plugin).declared(present)
+                : TopicKeys.declared(plugin, catalog.of(plugin), present);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.key.AclRules;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Value;
@@ -28,9 +29,11 @@ final class WriteBack {
     private static final Set<String> DERIVED = Set.of("kind", "name", "node");
 
     private final ConfigFiles files;
+    private final PluginCatalog catalog;
 
-    WriteBack(ConfigFiles files) {
+    WriteBack(ConfigFiles files, PluginCatalog catalog) {
         this.files = files;
+        this.catalog = catalog;
     }
 
     /**
@@ -42,7 +45,7 @@ final class WriteBack {
         Map<String, Object> wanted = new LinkedHashMap<>();
         String plugin = null;
         for (Map.Entry<String, Object> change : changes.entrySet()) {
-            Optional<Paths.Place> place = Paths.of(pid, change.getKey());
+            Optional<Paths.Place> place = Paths.of(pid, change.getKey(), catalog);
             if (place.isEmpty() || DERIVED.contains(change.getKey())) {
                 continue;
             }
@@ -55,9 +58,7 @@ final class WriteBack {
                 LOG.warn("{} was changed until the next start only: environment or command line decide it", path);
             } else {
                 plugin = place.get().plugin();
-                wanted.put(
-                        path,
-                        place.get().key() == AclRules.KEY ? AclRules.forFile(change.getValue()) : change.getValue());
+                wanted.put(path, AclRules.is(plugin, path) ? AclRules.forFile(change.getValue()) : change.getValue());
             }
         }
         if (!wanted.isEmpty()) {
@@ -107,7 +108,7 @@ final class WriteBack {
     /** Whether the file can be read again with the value: a wrong one would keep the broker from its next start. */
     private static boolean isTaken(Paths.Place place, Object value) {
         try {
-            if (place.key() == AclRules.KEY) {
+            if (AclRules.is(place.plugin(), place.path())) {
                 AclRules.checked(value);
             }
             return place.key() == null || place.key().type().convert(value) != null;

@@ -27,21 +27,6 @@ class CatalogTest {
     }
 
     @Test
-    void theOldNameOfAKeyIsTakenForIt() {
-        assertThat(Catalog.plugin("rmqtt-web-hook").key("http_urls").name()).isEqualTo("urls");
-    }
-
-    @ParameterizedTest
-    @CsvSource({
-        "rmqtt-http-api, storage.redb.path",
-        "rmqtt-http-api, storage.redis-cluster.urls",
-        "rmqtt-retainer, storage.sled.cache_capacity"
-    })
-    void storesThatAreNotThereAreKnownAndHaveNoEffect(String plugin, String key) {
-        assertThat(Catalog.plugin(plugin).key(key).acts()).isFalse();
-    }
-
-    @Test
     void aNodeIdThatIsTooLargeIsNotBent() {
         Key id = Catalog.main().get("node").key("id");
         assertThat(catchThrowable(() -> id.type().convert("4294967295")))

@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.toml.TomlFile;
 
 class LoaderTest {
@@ -19,7 +20,7 @@ class LoaderTest {
 
     private Loaded load(String... lines) {
         TomlFile main = TomlFile.parse("rmqtt.toml", String.join("\n", lines));
-        return Loader.load(new Sources(List.of(main), plugins, environment, Map.of()));
+        return Loader.load(new Sources(List.of(main), plugins, environment, Map.of()), PluginCatalog.inFolder(null));
     }
 
     private static List<String> texts(Loaded loaded) {

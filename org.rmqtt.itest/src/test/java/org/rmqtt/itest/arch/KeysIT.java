@@ -17,12 +17,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Key;
+import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
@@ -42,6 +45,10 @@ class KeysIT {
 
     /** The settings interfaces of all components that have a form in the console, by PID. */
     private static final Map<String, Class<?>> INTERFACES = interfaces();
+
+    /** The keys that the bundles of the executable jar bring. */
+    private static final PluginCatalog PLUGINS = PluginCatalog.inFolder(
+            BrokerProcess.jar().resolveSibling("export/rmqtt").toString());
 
     private final List<String> differences = new ArrayList<>();
 
@@ -87,8 +94,8 @@ class KeysIT {
                 .filter(entry -> entry.getValue().pid().equals(pid))
                 .map(entry -> new Known(entry.getKey() + ".", entry.getValue()))
                 .findFirst()
-                .orElseGet(() -> new Known(
-                        "", Catalog.plugin(pid.substring("org.".length()).replace('.', '-'))));
+                .orElseGet(() ->
+                        new Known("", PLUGINS.of(pid.substring("org.".length()).replace('.', '-'))));
     }
 
     @Test
@@ -96,7 +103,9 @@ class KeysIT {
         assertThat(INTERFACES).hasSizeGreaterThan(10);
         INTERFACES.forEach((pid, type) -> {
             Section section = known(pid).section();
-            assertThat(section).as("the keys of %s in Catalog", pid).isNotNull();
+            assertThat(section)
+                    .as("the keys of %s, in Catalog or by the header RMQTT-Keys", pid)
+                    .isNotNull();
             List<DeclaredKey> declared = DeclaredKey.of(type);
             for (DeclaredKey key : declared) {
                 Key loaded = section.key(key.name());
@@ -110,6 +119,28 @@ class KeysIT {
             }
         });
         assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void theOldNameOfAKeyIsTakenForIt() {
+        assertThat(PLUGINS.of("rmqtt-web-hook").key("http_urls").name()).isEqualTo("urls");
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "rmqtt-http-api, storage.redb.path",
+        "rmqtt-http-api, storage.redis-cluster.urls",
+        "rmqtt-retainer, storage.sled.cache_capacity",
+        "rmqtt-bridge-origin, attr_key"
+    })
+    void keysForWhatIsNotThereAreKnownAndHaveNoEffect(String plugin, String key) {
+        assertThat(PLUGINS.of(plugin).key(key).acts()).isFalse();
+    }
+
+    @Test
+    void aPlugInWithoutAFormBringsItsKeysToo() {
+        assertThat(PLUGINS.of("rmqtt-auto-subscription").key("subscribes.3.qos").type())
+                .isEqualTo(new ValueType.Whole(0, 2));
     }
 
     private void expect(String pid, String key, String where, Object expected, Object actual) {

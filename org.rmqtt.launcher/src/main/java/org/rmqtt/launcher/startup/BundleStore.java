@@ -22,9 +22,14 @@ public final class BundleStore {
 
     private BundleStore() {}
 
+    /** Where the bundles are unpacked. */
+    public static Path folder(Path dataDir) {
+        return dataDir.resolve("bundles");
+    }
+
     /** The folder with the unpacked bundles. */
     public static Path prepare(Path dataDir) throws IOException {
-        Path store = dataDir.resolve("bundles");
+        Path store = folder(dataDir);
         List<String> index = readIndex();
         String build = String.join("\n", index);
         Path marker = store.resolve(MARKER);
@@ -65,6 +70,11 @@ public final class BundleStore {
     /** The file names of all bundles in the jar. */
     public static List<String> names() throws IOException {
         return names(readIndex());
+    }
+
+    /** The same as resources of the class path. */
+    public static List<String> resources() throws IOException {
+        return names().stream().map(FOLDER::concat).toList();
     }
 
     /** Opens a file beside the bundles. */

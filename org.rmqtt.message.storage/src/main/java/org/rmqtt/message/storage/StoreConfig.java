@@ -2,12 +2,18 @@ package org.rmqtt.message.storage;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-message-storage.toml}. */
 @ObjectClassDefinition(
         name = "RMQTT message storage",
         description = "Keeps messages for clients that subscribe after they were published.")
+@MoreKeys(
+        withoutEffect = {
+            @MoreKeys.NoEffect(names = "storage.ram.encode", why = "messages are kept as they are"),
+            @MoreKeys.NoEffect(names = "cleanup_count", why = "messages go one by one, as their lifetime ends")
+        })
 public @interface StoreConfig {
     /** Where. */
     @AttributeDefinition(

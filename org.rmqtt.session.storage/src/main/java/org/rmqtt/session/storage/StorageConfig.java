@@ -2,12 +2,18 @@ package org.rmqtt.session.storage;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-session-storage.toml}. */
 @ObjectClassDefinition(
         name = "RMQTT session storage",
         description = "Where sessions, retained and delayed messages are kept over a restart.")
+@MoreKeys(
+        withoutEffect =
+                @MoreKeys.NoEffect(
+                        names = "storage.sled.cache_capacity",
+                        why = "the system keeps in memory what is read often"))
 public @interface StorageConfig {
     /** Where. */
     @AttributeDefinition(

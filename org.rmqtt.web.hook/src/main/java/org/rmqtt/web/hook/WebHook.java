@@ -15,6 +15,7 @@ import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.operation.AlarmListener;
@@ -28,11 +29,22 @@ import org.slf4j.LoggerFactory;
 public final class WebHook implements PluginFigures {
     private static final Logger LOG = LoggerFactory.getLogger(WebHook.class);
 
+    /** How the keys of a rule begin: with a {@link HookEvent} and a number. */
+    private static final String RULE = "rule\\.(session_(created|terminated|subscribed|unsubscribed)"
+            + "|client_(connect|connack|connected|disconnected|subscribe|unsubscribe)"
+            + "|message_(publish|delivered|acked|dropped)|offline_message|alarm_(raised|cleared))\\.\\d{1,4}\\.";
+
     /** RMQTT's keys of {@code rmqtt-web-hook.toml}; rules are further properties, {@code rule.<event>.<number>.<part>}. */
     @ObjectClassDefinition(
             name = "RMQTT web-hook",
             description = "Tells HTTP servers and files what happens. All live but the number of threads. Rules are"
                     + " properties rule.<event>.<number>.action, .urls and .topics.")
+    @MoreKeys(
+            families = {
+                @MoreKeys.Key(name = RULE + "action"),
+                @MoreKeys.Key(name = RULE + "(urls|topics)", type = String[].class)
+            },
+            aliases = @MoreKeys.Alias(name = "http_urls", of = "urls"))
     public @interface Config {
         /** Who is told. */
         @AttributeDefinition(

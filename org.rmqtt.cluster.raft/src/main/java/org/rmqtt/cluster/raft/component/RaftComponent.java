@@ -77,7 +77,8 @@ public final class RaftComponent implements Services {
             LOG.error("the cluster does not begin until this is right: {}", wrong);
             ready = CompletableFuture.failedFuture(e);
         }
-        readiness = context.registerService(Readiness.class, ready(ready), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
+        readiness = context.registerService(
+                Readiness.class, ready(ready), new Hashtable<>(Map.of(ClusterTerms.READINESS, true)));
     }
 
     /** Checks all values, and only then gives the core those that are its. */

@@ -2,13 +2,13 @@ package org.rmqtt.cluster.raft.settings;
 
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
-import org.rmqtt.api.cluster.ClusterTerms;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.ConfigValues;

@@ -3,10 +3,26 @@ package org.rmqtt.http.api.http;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** RMQTT's keys of {@code rmqtt-http-api.toml}. */
 @ObjectClassDefinition(name = "RMQTT HTTP API", description = "The API and the dashboard. All live.")
+// http_laddr is another name of http.laddr, which org.rmqtt.config gives to the HTTP server
+@MoreKeys(
+        keys = @MoreKeys.Key(name = "http_laddr", takes = @Takes(Takes.Form.ADDRESS)),
+        withoutEffect = {
+            @MoreKeys.NoEffect(names = "workers", why = "Jetty has its own pool"),
+            @MoreKeys.NoEffect(names = "http_reuseaddr", why = "Jetty sets it"),
+            @MoreKeys.NoEffect(names = "http_reuseport", why = "Jetty does not share its port"),
+            @MoreKeys.NoEffect(
+                    names = "message_type",
+                    why = "nodes ask each other by subject, over the cluster's network"),
+            @MoreKeys.NoEffect(names = "prometheus_metrics_cache_interval", why = "figures are cheap to read"),
+            @MoreKeys.NoEffect(names = "dashboard_static_dir", why = "the dashboard is in the bundle"),
+            @MoreKeys.NoEffect(names = "flush_interval", why = "the history is written once a minute"),
+            @MoreKeys.NoEffect(families = "storage\\..+", why = "the history is a file of the data folder")
+        })
 public @interface ApiConfig {
     /** What callers show. */
     @AttributeDefinition(

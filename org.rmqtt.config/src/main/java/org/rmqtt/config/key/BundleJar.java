@@ -1,0 +1,63 @@
+package org.rmqtt.config.key;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.jar.JarFile;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipFile;
+import java.util.zip.ZipInputStream;
+
+/** The jar of a bundle that need not be installed. It is open only while an entry is read. */
+interface BundleJar {
+    /** The name of the file, which begins with that of the bundle. */
+    String name();
+
+    /** The bytes of an entry, or null if there is none. */
+    byte[] read(String entry) throws IOException;
+
+    /** The manifest, or null. */
+    default byte[] manifest() throws IOException {
+        return read(JarFile.MANIFEST_NAME);
+    }
+
+    /** One that is a file. */
+    record Unpacked(Path file) implements BundleJar {
+        @Override
+        public String name() {
+            return file.getFileName().toString();
+        }
+
+        @Override
+        public byte[] read(String entry) throws IOException {
+            try (ZipFile jar = new ZipFile(file.toFile())) {
+                ZipEntry found = jar.getEntry(entry);
+                return found == null ? null : jar.getInputStream(found).readAllBytes();
+            }
+        }
+    }
+
+    /** One that is inside the executable jar, and so can only be read from its beginning. */
+    record Packed(ClassLoader loader, String resource) implements BundleJar {
+        @Override
+        public String name() {
+            return resource.substring(resource.lastIndexOf('/') + 1);
+        }
+
+        @Override
+        public byte[] read(String entry) throws IOException {
+            InputStream in = loader.getResourceAsStream(resource);
+            if (in == null) {
+                throw new IOException("there is no " + resource);
+            }
+            try (ZipInputStream jar = new ZipInputStream(in)) {
+                for (ZipEntry each = jar.getNextEntry(); each != null; each = jar.getNextEntry()) {
+                    if (each.getName().equals(entry)) {
+                        return jar.readAllBytes();
+                    }
+                }
+                return null;
+            }
+        }
+    }
+}
