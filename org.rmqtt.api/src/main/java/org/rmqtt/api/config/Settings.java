@@ -10,7 +10,7 @@ import java.util.function.Supplier;
 
 /**
  * Reads values of one PID; a bad one is an {@link IllegalArgumentException} that names PID, key, value and what is allowed.
- * How a value is written and whether it is in range is up to {@link ValueType}, as it is for files. Thread-safe.
+ * Values are read by {@link ValueType} and {@link ConfigValues}, as those of files are. Thread-safe.
  *
  * @param pid the PID, for the messages
  */
@@ -102,7 +102,9 @@ public record Settings(String pid) {
     /** A size in bytes from one to another, both included. */
     public long size(String key, String value, long least, long most) {
         long size = size(key, value);
-        convert(key, value, new ValueType.Size(Math.max(0, least) + "B", most + "B", false));
+        if (size < least || size > most) {
+            throw bad(key, value, "it must be from " + least + " to " + most + " bytes");
+        }
         return size;
     }
 

@@ -113,7 +113,7 @@ class SettingsTest {
                 .withMessage("org.example: interval = 25h: it must be from 1s to 1d");
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> SETTINGS.size("max_size", "1K", 0, 1023))
-                .withMessage("org.example: max_size = 1K: it must be from 0B to 1023B");
+                .withMessage("org.example: max_size = 1K: it must be from 0 to 1023 bytes");
     }
 
     @Test
