@@ -23,6 +23,9 @@ public final class PluginCatalog {
 
     private static final String OURS = "org.rmqtt.";
 
+    /** No plug-ins, and slow to open for their many entries. */
+    private static final String LIBRARIES = "org.rmqtt.lib.";
+
     /** Those whose manifests have not been read. */
     private final List<BundleJar> unread = new ArrayList<>();
 
@@ -53,7 +56,8 @@ public final class PluginCatalog {
     }
 
     private void add(BundleJar jar) {
-        if (jar.name().startsWith(OURS) && jar.name().endsWith(".jar")) {
+        String name = jar.name();
+        if (name.startsWith(OURS) && !name.startsWith(LIBRARIES) && name.endsWith(".jar")) {
             unread.add(jar);
         }
     }
