@@ -65,11 +65,16 @@ final class ConsolePassword {
 
     /** Reads what {@link #write} has written. */
     static ConsolePassword read(Path file) throws IOException {
-        String[] parts = Files.readString(file).strip().split(":");
+        String[] parts =
+                Files.readString(file, StandardCharsets.ISO_8859_1).strip().split(":");
         try {
             if (parts.length == 4 && parts[0].equals("pbkdf2") && Integer.parseInt(parts[1]) > 0) {
                 HexFormat hex = HexFormat.of();
-                return new ConsolePassword(Integer.parseInt(parts[1]), hex.parseHex(parts[2]), hex.parseHex(parts[3]));
+                byte[] salt = hex.parseHex(parts[2]);
+                byte[] hash = hex.parseHex(parts[3]);
+                if (salt.length > 0 && hash.length == HASH_BITS / Byte.SIZE) {
+                    return new ConsolePassword(Integer.parseInt(parts[1]), salt, hash);
+                }
             }
         } catch (IllegalArgumentException e) {
             throw new IOException(file + NO_HASH, e);

@@ -1,0 +1,136 @@
+package org.rmqtt.console;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.BiFunction;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.NullSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.osgi.framework.BundleContext;
+
+class ConsoleSecurityTest {
+    private static final String KEPT = "gehéim:1";
+
+    /** The last argument of each method of the response that was called. */
+    private final Map<String, Object> response = new HashMap<>();
+
+    private Path file;
+
+    @BeforeEach
+    void keepAPassword(@TempDir Path data) throws IOException {
+        file = data.resolve("console.password");
+        ConsolePassword.ofGenerated(KEPT).write(file);
+    }
+
+    private static <T> T stub(Class<T> type, BiFunction<String, Object[], Object> answers) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> answers.apply(method.getName(), arguments)));
+    }
+
+    private ConsoleSecurity start() throws IOException {
+        return new ConsoleSecurity(
+                stub(BundleContext.class, (method, arguments) -> file.getParent()
+                        .toString()),
+                Map.of());
+    }
+
+    private static String basic(String credentials) {
+        return "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Object ask(ConsoleSecurity security, String header) {
+        return security.authenticate(
+                stub(HttpServletRequest.class, (method, arguments) -> method.equals("getHeader") ? header : null),
+                stub(
+                        HttpServletResponse.class,
+                        (method, arguments) -> response.put(method, arguments[arguments.length - 1])));
+    }
+
+    @Test
+    void theKeptPasswordLetsInWithItsColonAndItsAccent() throws IOException {
+        assertThat(ask(start(), basic("admin:" + KEPT).replace("Basic", "bAsIc")))
+                .isEqualTo("admin");
+        assertThat(response).isEmpty();
+        assertThat(Files.readString(file)).doesNotContain(KEPT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"admin:admin", "admin:", "admin", ":" + KEPT, "Admin:" + KEPT, "admin:" + KEPT + " "})
+    void otherCredentialsAreRefusedAlsoAfterTheRightOnes(String credentials) throws IOException {
+        ConsoleSecurity security = start();
+        ask(security, basic("admin:" + KEPT));
+
+        assertThat(ask(security, basic(credentials))).isNull();
+        assertThat(response).containsEntry("setStatus", 401);
+    }
+
+    @ParameterizedTest
+    @NullSource
+    @ValueSource(strings = {"", "Basic", "Basic ", "Basic ***", "Bearer abc"})
+    void whoShowsNoCredentialsIsAskedForThem(String header) throws IOException {
+        assertThat(ask(start(), header)).isNull();
+        assertThat(response)
+                .containsEntry("setStatus", 401)
+                .containsEntry("setHeader", "Basic realm=\"RMQTT\", charset=\"UTF-8\"");
+    }
+
+    @Test
+    void aConfiguredPasswordTakesThePlaceOfTheKeptOneWhileItIsSet() throws IOException {
+        ConsoleSecurity security = start();
+        security.modified(Map.of("user", "ops", "password", "mine"));
+        assertThat(ask(security, basic("ops:mine"))).isEqualTo("ops");
+        assertThat(ask(security, basic("ops:" + KEPT))).isNull();
+
+        security.modified(Map.of());
+
+        assertThat(ask(security, basic("admin:mine"))).isNull();
+        assertThat(ask(security, basic("admin:" + KEPT))).isEqualTo("admin");
+    }
+
+    @Test
+    void theFirstStartMakesAPasswordAndTheNextOneKeepsIt() throws IOException {
+        Files.delete(file);
+        assertThat(ask(start(), basic("admin:"))).isNull();
+        String made = Files.readString(file);
+
+        start();
+
+        assertThat(made).startsWith("pbkdf2:");
+        assertThat(file).hasContent(made);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "secret",
+                "pbkdf2:0:ab:cd",
+                "pbkdf2:x:ab:cd",
+                "pbkdf2:1:ab:c",
+                "pbkdf2:1:ab:",
+                "pbkdf2:1::cd",
+                "pbkdf2:1:ab:cd",
+                "ÿ"
+            })
+    void aDamagedFileIsNamedWithWhatToDo(String text) throws IOException {
+        Files.writeString(file, text, StandardCharsets.ISO_8859_1);
+
+        assertThatIOException().isThrownBy(this::start).withMessageContainingAll(file.toString(), "delete it");
+    }
+}
