@@ -173,18 +173,19 @@ public final class SysTopic implements BrokerListener, PluginFigures {
     /** Waits until the message is on its way, so that events do not come faster than they can be routed. */
     private void publish(String topic, Map<String, ?> payload) {
         Wanted now = wanted;
-        Message message = new Message(
-                "$SYS/brokers/" + runtime.nodeId() + "/" + topic,
-                gson.toJson(payload).getBytes(StandardCharsets.UTF_8),
-                now.qos(),
-                false,
-                MessageProperties.NONE.withExpiry(now.expirySeconds()),
-                new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), "system", null, null),
-                System.currentTimeMillis());
         try {
+            // a long client identifier may make the topic longer than MQTT allows
+            Message message = new Message(
+                    "$SYS/brokers/" + runtime.nodeId() + "/" + topic,
+                    gson.toJson(payload).getBytes(StandardCharsets.UTF_8),
+                    now.qos(),
+                    false,
+                    MessageProperties.NONE.withExpiry(now.expirySeconds()),
+                    new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), "system", null, null),
+                    System.currentTimeMillis());
             runtime.publish(message).toCompletableFuture().join();
             published.increment();
-        } catch (CompletionException | RejectedExecutionException e) {
+        } catch (CompletionException | RejectedExecutionException | IllegalArgumentException e) {
             failed.increment();
             LOG.debug("{} could not be published", topic, e);
         }
