@@ -63,22 +63,29 @@ record OtlpSettings(
     }
 
     private static URI endpoint(String text) {
-        String allowed = "it must be http://host:port/path or https://host:port/path";
         URI uri;
         try {
             uri = URI.create(text);
         } catch (IllegalArgumentException e) {
-            throw CHECK.bad("endpoint", text, allowed + " (" + e.getMessage() + ")");
+            throw badEndpoint(text, " (" + e.getMessage() + ")");
         }
         boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-        if (uri.getRawUserInfo() != null) {
-            throw new IllegalArgumentException(
-                    OpenTelemetry.PID + ": endpoint: it must not have a user and a password; they go into headers");
-        }
-        if (!http || uri.getHost() == null || uri.getRawQuery() != null || uri.getRawFragment() != null) {
-            throw CHECK.bad("endpoint", text, allowed);
+        if (!http
+                || uri.getHost() == null
+                || uri.getRawUserInfo() != null
+                || uri.getRawQuery() != null
+                || uri.getRawFragment() != null) {
+            throw badEndpoint(text, "");
         }
         return uri;
+    }
+
+    /** What stands before an at sign may be a password, also in a text that is no URI. */
+    private static IllegalArgumentException badEndpoint(String text, String detail) {
+        return text.contains("@")
+                ? new IllegalArgumentException(
+                        OpenTelemetry.PID + ": endpoint: it must not have a user and a password; they go into headers")
+                : CHECK.bad("endpoint", text, "it must be http://host:port/path or https://host:port/path" + detail);
     }
 
     private static Map<String, String> headers(String[] texts) {
