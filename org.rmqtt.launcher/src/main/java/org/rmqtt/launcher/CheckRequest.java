@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.jar.JarInputStream;
+import org.rmqtt.launcher.startup.BundleClasses;
+import org.rmqtt.launcher.startup.BundleStore;
 
 /** {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing. */
 record CheckRequest(CommandLineOptions node) implements ToolRequest {
@@ -22,7 +24,8 @@ record CheckRequest(CommandLineOptions node) implements ToolRequest {
         List<String> arguments = new ArrayList<>(List.of(
                 Objects.toString(NodeDirectories.of(node).configFile(), ""),
                 dataDir.toString(),
-                String.join(",", plugins())));
+                String.join(",", plugins()),
+                String.join(",", BundleStore.resources())));
         node.overrides().forEach((key, value) -> arguments.add(key + "=" + value));
         return new BundleClasses(List.of("org.rmqtt.config-", "org.rmqtt.api-")).run(TOOL, arguments, out, err);
     }

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.settings.SettingsReader;
 
@@ -30,6 +31,21 @@ class SettingsTest {
         assertThat(settings.raft().timeoutMax()).isEqualTo(Duration.ofSeconds(2));
         assertThat(settings.raft().bind()).isEqualTo("127.0.0.1:3");
         assertThat(SettingsReader.remarks(Member.config(keys))).isEmpty();
+    }
+
+    @Test
+    void theCoreGetsTheKeysThatConcernIt() {
+        keys.putAll(Map.of(
+                "node__down__timeout", "2s",
+                "on__isolation", "close",
+                "raft_grpc__timeout", "3s",
+                "try__lock__timeout", "4s",
+                "node__grpc__batch__size", 5,
+                "node__grpc__client__concurrency__limit", 6));
+
+        assertThat(SettingsReader.terms(Member.config(keys)))
+                .isEqualTo(new ClusterTerms(
+                        Duration.ofSeconds(2), true, false, Duration.ofSeconds(3), Duration.ofSeconds(4), 5, 6));
     }
 
     @ParameterizedTest
