@@ -10,7 +10,6 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -101,32 +100,25 @@ final class BenchNode {
 
     void launch() throws IOException {
         mark();
-        List<String> command = new ArrayList<>(
-                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
-        command.addAll(flags);
-        // those of run/rmqttd
-        command.addAll(List.of(
-                "-XX:+UseParallelGC",
-                "-XX:+IgnoreUnrecognizedVMOptions",
-                "-XX:+UseTransparentHugePages",
-                "-XX:Tier4InvocationThreshold=50000",
-                "-XX:Tier4MinInvocationThreshold=6000",
-                "-XX:Tier4CompileThreshold=150000",
-                "-XX:Tier4BackEdgeThreshold=400000",
-                "-XX:CompileCommand=quiet",
-                "-XX:CompileCommand=CompileThresholdScaling,org.apache.ratis.*::*,0.1",
-                "-XX:CompileCommand=CompileThresholdScaling,io.grpc.*::*,0.1",
-                "-XX:CompileCommand=CompileThresholdScaling,io.netty.channel.*::*,0.3",
-                "-Dio.netty.tryReflectionSetAccessible=false",
-                "-Dio.netty.leakDetection.level=disabled",
-                "-Dio.netty.jfr.enabled=false"));
-        command.addAll(List.of("-jar", jar.toString(), "-f", "config/rmqtt.toml"));
-        command.addAll(List.of("--id", Integer.toString(id), "--data-dir", "data"));
-        process = new ProcessBuilder(command)
+        // by the script, for its flags: beside the jar of a distribution, or above that of a source tree
+        Path script = Files.exists(jar.resolveSibling("bin/rmqttd"))
+                ? jar.resolveSibling("bin/rmqttd")
+                : jar.getParent().resolveSibling("rmqttd");
+        ProcessBuilder builder = new ProcessBuilder(
+                        script.toString(),
+                        "-f",
+                        "config/rmqtt.toml",
+                        "--id",
+                        Integer.toString(id),
+                        "--data-dir",
+                        "data")
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()))
-                .start();
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
+        builder.environment().put("RMQTT_CLASS_ARCHIVE", "");
+        builder.environment().merge("RMQTT_JAVA_OPTS", String.join(" ", flags), (given, own) -> own + " " + given);
+        process = builder.start();
         endWithUs(process);
     }
 

@@ -80,6 +80,12 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--tries", defaultValue = "10000", description = "ack")
     private int tries;
 
+    @Option(
+            names = "--keys",
+            defaultValue = "",
+            description = "suback, counts, cross, failover, reconnect, rolling: lines for the plug-in's file")
+    private String keys;
+
     /** Runs the parts. */
     public static void main(String[] args) {
         System.exit(new CommandLine(new ClusterFigures()).execute(args));
@@ -128,7 +134,7 @@ public final class ClusterFigures implements Callable<Integer> {
     }
 
     private void plain(String part) throws IOException, InterruptedException {
-        try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, "")) {
+        try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys)) {
             switch (part) {
                 case "suback" -> new CommitFigures(cluster).times(rounds, warmUp);
                 case "counts" -> new CommitFigures(cluster).counts();

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import org.HdrHistogram.Histogram;
 import org.rmqtt.bench.load.BrokerCpu;
 import org.rmqtt.bench.load.DurableLoad;
 import org.rmqtt.bench.load.LoadSettings;
@@ -153,37 +154,46 @@ log.dirs=data
         }
     }
 
-    /** Beside the same flood, without a bridge and with one. */
+    /**
+     * The latency of other clients beside a flood that goes into the queue of a bridge, and beside the same flood on topics that nobody
+     * wants. The two take turns in short slices, so that what else happens on the machine falls on both alike.
+     */
     static Map<String, Double> dead(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        Map<String, Double> figures = new LinkedHashMap<>();
-        try (DurableLoad load = load(broker, 0)) {
-            double without = beside(broker, load, warmUp, seconds, figures);
-            begin(broker, "mqtt", "server", load, "down");
-            double with = beside(broker, load, warmUp, seconds, figures);
+        Histogram without = new Histogram(3);
+        Histogram with = new Histogram(3);
+        double offered = Double.MAX_VALUE;
+        try (DurableLoad unwanted = load(broker, 0);
+                DurableLoad bridged = load(broker, 0)) {
+            begin(broker, "mqtt", "server", bridged, "down");
+            beside(broker, bridged, warmUp, new Histogram(3));
+            for (int i = 0; i < seconds; i++) {
+                beside(broker, unwanted, 1, without);
+                offered = Math.min(offered, beside(broker, bridged, 1, with));
+            }
             end(broker, "mqtt");
-            figures.put("p99 ms without the bridge", without);
-            figures.put("p99 ms with it", with);
-            figures.put("times", with / without);
         }
+        Map<String, Double> figures = new LinkedHashMap<>();
+        figures.put("offered each second, at least", offered);
+        figures.put("p99 ms without the bridge", without.getValueAtPercentile(99) / 1e6);
+        figures.put("p99 ms with it", with.getValueAtPercentile(99) / 1e6);
+        figures.put("times", (double) with.getValueAtPercentile(99) / without.getValueAtPercentile(99));
         return figures;
     }
 
-    private static double beside(
-            BrokerUnderTest.Running broker, DurableLoad load, int warmUp, int seconds, Map<String, Double> figures)
+    /** Gives how many messages a second were offered; the flood has run for a second when the latency begins to count. */
+    private static double beside(BrokerUnderTest.Running broker, DurableLoad load, int seconds, Histogram latency)
             throws IOException {
         CompletableFuture<Double> flood = CompletableFuture.supplyAsync(() -> {
             try {
-                return load.offer(10, FLOOD, warmUp + seconds);
+                return load.offer(10, FLOOD, 1 + seconds);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         });
-        double nanos = new Workload.Plan(LoadSettings.Shape.PAIRS, 10, 1, 64, 16, 500)
-                .on(broker, warmUp, seconds)
-                .latency()
-                .getValueAtPercentile(99);
-        figures.put("offered each second", flood.join());
-        return nanos / 1e6;
+        latency.add(new Workload.Plan(LoadSettings.Shape.PAIRS, 10, 1, 64, 16, 500)
+                .on(broker, 1, seconds)
+                .latency());
+        return flood.join();
     }
 
     private static Path file(BrokerUnderTest.Running broker, String kind) {

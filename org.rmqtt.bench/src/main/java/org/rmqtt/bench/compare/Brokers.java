@@ -6,9 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The brokers that are compared, each with a configuration that drops nothing. */
 final class Brokers {
@@ -16,9 +19,13 @@ final class Brokers {
     /** The HTTP port of a broker of ours is so much higher than that for MQTT. */
     static final int HTTP_PORTS = 100;
 
+    /** What the names of baselines begin with. */
+    static final String BASELINE = "rmqtt of ";
+
     private final Path home;
     private final Path folder;
     private final List<String> heap;
+    private final TlsFiles tls;
     private int next = FIRST_PORT;
 
     /**
@@ -31,12 +38,16 @@ final class Brokers {
     Brokers(Path home, Path folder, String heap) {
         this.home = home;
         this.folder = folder;
+        this.tls = new TlsFiles(folder);
         this.heap = Arrays.asList(heap.trim().split("\\s+"));
     }
 
     /** Those of these names; one that is not installed is left out with a word about it. */
     List<BrokerUnderTest> of(List<String> names) throws IOException {
         List<BrokerUnderTest> brokers = new ArrayList<>();
+        if (names.stream().anyMatch(Brokers::hasTls)) {
+            tls.make();
+        }
         for (String name : names) {
             int port = next++;
             switch (name) {
@@ -48,15 +59,29 @@ final class Brokers {
                             rmqtt(name, port, Map.of("rmqtt-bridge-egress-mqtt", "", "rmqtt-bridge-egress-kafka", "")));
                 case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
-                case "mosquitto", "mosquitto-disk" ->
+                case "rmqtt-tls", "rmqtt-small" -> brokers.add(rmqtt(name, port, Map.of()));
+                case "rmqtt-equipped" ->
+                    brokers.add(rmqtt(
+                            name, port, Map.of("rmqtt-acl", rules(), "rmqtt-bridge-egress-mqtt", idleBridge(port))));
+                case "mosquitto", "mosquitto-disk", "mosquitto-tls" ->
                     addIf(brokers, Path.of("/usr/sbin/mosquitto"), mosquitto(name, port));
-                case "hivemq", "hivemq-disk" -> addIf(brokers, peers().resolve("lib"), peer(name, "HiveMqPeer", port));
+                case "hivemq", "hivemq-disk", "hivemq-tls" ->
+                    addIf(brokers, peers().resolve("lib"), peer(name, "HiveMqPeer", port));
                 case "mica" -> addIf(brokers, peers().resolve("lib"), peer(name, "MicaPeer", port));
                 case "relay" -> brokers.add(java(name, port, "org.rmqtt.bench.relay.Relay", ownClasses()));
                 default -> throw new IllegalArgumentException("there is no broker " + name);
             }
         }
         return brokers;
+    }
+
+    /** This broker as another source tree has built it. */
+    BrokerUnderTest baseline(Path otherHome) throws IOException {
+        return rmqtt(otherHome, BASELINE + otherHome.getFileName(), next++, Map.of());
+    }
+
+    private static boolean hasTls(String name) {
+        return name.endsWith("-tls");
     }
 
     private static void addIf(List<BrokerUnderTest> brokers, Path needed, BrokerUnderTest broker) {
@@ -68,6 +93,10 @@ final class Brokers {
     }
 
     private BrokerUnderTest rmqtt(String name, int port, Map<String, String> plugins) throws IOException {
+        return rmqtt(home, name, port, plugins);
+    }
+
+    private BrokerUnderTest rmqtt(Path root, String name, int port, Map<String, String> plugins) throws IOException {
         Path own = Files.createDirectories(folder.resolve(name));
         for (Map.Entry<String, String> plugin : plugins.entrySet()) {
             Files.writeString(
@@ -87,20 +116,38 @@ final class Brokers {
                 http.laddr = "127.0.0.1:%d"
                 plugins.default_startups = %s
                 """
-                        .formatted(
-                                port,
-                                port + HTTP_PORTS,
-                                plugins.keySet().stream()
-                                        .map(plugin -> '"' + plugin + '"')
-                                        .toList()));
-        List<String> command = List.of(
-                home.resolve("run/rmqttd").toString(),
+                                .formatted(
+                                        port,
+                                        port + HTTP_PORTS,
+                                        plugins.keySet().stream()
+                                                .map(plugin -> '"' + plugin + '"')
+                                                .toList())
+                        + listeners(
+                                name,
+                                kind ->
+                                        """
+                listener.tls.%s = {addr = "127.0.0.1:%d", allow_anonymous = true, max_inflight = 64, message_expiry_interval = "0", \
+                cert = '%s', key = '%s', cross_certificate = %b}
+                """
+                                                .formatted(
+                                                        kind.name().toLowerCase(Locale.ROOT),
+                                                        kind.port(port),
+                                                        tls.certificate(kind),
+                                                        tls.key(kind),
+                                                        kind.wantsClient)));
+        boolean isSmall = name.equals("rmqtt-small");
+        List<String> command = new ArrayList<>(isSmall ? List.of("taskset", "-c", "0") : List.of());
+        command.addAll(List.of(
+                root.resolve("run/rmqttd").toString(),
                 "-f",
                 file.toString(),
                 "--data-dir",
-                own.resolve("data").toString());
-        Map<String, String> environment =
-                Map.of("JAVA_HOME", System.getProperty("java.home"), "RMQTT_JAVA_OPTS", String.join(" ", heap));
+                own.resolve("data").toString()));
+        Map<String, String> environment = Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "RMQTT_JAVA_OPTS",
+                isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap));
         return new BrokerUnderTest(name, command, environment, port, folder, true);
     }
 
@@ -118,9 +165,29 @@ final class Brokers {
                 persistence %b
                 persistence_location %s/
                 """
-                        .formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder));
+                                .formatted(port, System.getProperty("user.name"), name.endsWith("-disk"), folder)
+                        + listeners(
+                                name,
+                                kind ->
+                                        """
+                listener %d 127.0.0.1
+                certfile %s
+                keyfile %s
+                cafile %2$s
+                require_certificate %b
+                """
+                                                .formatted(
+                                                        kind.port(port),
+                                                        tls.certificate(kind),
+                                                        tls.key(kind),
+                                                        kind.wantsClient)));
         return new BrokerUnderTest(
                 name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
+    }
+
+    /** The TLS listeners of a broker, if it is to have any. */
+    private static String listeners(String name, Function<TlsFiles.Kind, String> each) {
+        return hasTls(name) ? Stream.of(TlsFiles.Kind.values()).map(each).collect(Collectors.joining()) : "";
     }
 
     private Path peers() {
@@ -141,6 +208,22 @@ final class Brokers {
         command.addAll(heap);
         command.addAll(List.of("-cp", classes, main, Integer.toString(port)));
         command.add(folder.resolve(name).toString());
+        command.add(listeners(
+                name,
+                kind ->
+                        """
+                <tls-tcp-listener><port>%d</port><bind-address>127.0.0.1</bind-address><tls>
+                <keystore><path>%s</path><password>%s</password><private-key-password>%3$s</private-key-password></keystore>
+                <truststore><path>%s</path><password>%3$s</password></truststore>
+                <client-authentication-mode>%s</client-authentication-mode>
+                </tls></tls-tcp-listener>
+                """
+                                .formatted(
+                                        kind.port(port),
+                                        tls.store(kind),
+                                        TlsFiles.PASSWORD,
+                                        tls.trusted(),
+                                        kind.wantsClient ? "REQUIRED" : "NONE")));
         return new BrokerUnderTest(name, command, Map.of(), port, folder, true);
     }
 
@@ -149,6 +232,18 @@ final class Brokers {
         return IntStream.range(1, 100)
                 .mapToObj(i -> "[\"deny\", \"all\", \"pubsub\", [\"bench/%c/closed/" + i + "/#\"]],\n")
                 .collect(Collectors.joining("", "rules = [\n", "[\"allow\", \"all\"]]\n"));
+    }
+
+    /** A bridge that is connected, to the broker itself, and whose topics the load does not use. */
+    private static String idleBridge(int port) {
+        return """
+               [[bridges]]
+               enable = true
+               server = '127.0.0.1:%d'
+               reconnect_interval = '1s'
+               entries = [{local.topic_filter = 'bench/bridged/#', remote.topic = 'far'}]
+               """
+                .formatted(port);
     }
 
     /** Rules that begin like the topics of the load, and touch none. */

@@ -20,6 +20,8 @@ import picocli.CommandLine.Option;
 /** Makes this broker and others do the same in turn, and prints a table of medians and ratios. */
 @Command(name = "bench", mixinStandardHelpOptions = true, description = "Compares this broker with others.")
 public final class Compare implements Callable<Integer> {
+    private static final List<String> QUICK = List.of("pairs", "fan-out", "fan-in", "connect", "filters", "retained");
+
     @Option(names = "--home", required = true, description = "The root of the source tree")
     private Path home;
 
@@ -27,8 +29,9 @@ public final class Compare implements Callable<Integer> {
             names = "--peers",
             split = ",",
             defaultValue =
-                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk",
-            description = "Brokers: ${DEFAULT-VALUE}")
+                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
+                            + "rmqtt-small,rmqtt-tls,mosquitto-tls,hivemq-tls",
+            description = "Brokers: ${DEFAULT-VALUE}; and rmqtt-equipped, with access rules and a bridge")
     private List<String> peers;
 
     @Option(names = "--only", split = ",", description = "Workloads, or their first words; without it, all")
@@ -46,6 +49,17 @@ public final class Compare implements Callable<Integer> {
     @Option(names = "--heap", defaultValue = "-Xms512m -Xmx2g", description = "Options of JVMs (${DEFAULT-VALUE})")
     private String heap;
 
+    @Option(
+            names = "--baseline",
+            split = ",",
+            description = "Other source trees, built, whose broker runs wherever this one does")
+    private List<Path> baselines = List.of();
+
+    @Option(
+            names = "--quick",
+            description = "The main loads in five minutes, with access rules and a bridge, beside the recorded figures")
+    private boolean isQuick;
+
     private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
     private final Set<BrokerUnderTest> prepared = new HashSet<>();
 
@@ -56,6 +70,12 @@ public final class Compare implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (isQuick) {
+            peers = List.of("rmqtt-equipped", "mosquitto");
+            only = only == null ? QUICK : only;
+            rounds = 2;
+            seconds = 3;
+        }
         Map<String, Workload> all = Workload.all();
         List<String> names = only == null
                 ? List.copyOf(all.keySet())
@@ -64,7 +84,13 @@ public final class Compare implements Callable<Integer> {
             throw new IllegalArgumentException("workloads are " + String.join(", ", all.keySet()));
         }
         Path folder = Files.createTempDirectory("rmqtt-bench");
-        List<BrokerUnderTest> brokers = new Brokers(home.toAbsolutePath().normalize(), folder, heap).of(peers);
+        Brokers known = new Brokers(home.toAbsolutePath().normalize(), folder, heap);
+        List<BrokerUnderTest> brokers = known.of(peers.stream()
+                .filter(peer -> names.stream().anyMatch(name -> all.get(name).isFor(peer)))
+                .toList());
+        for (Path baseline : baselines) {
+            brokers.add(known.baseline(baseline.toAbsolutePath().normalize()));
+        }
         List<FigureTable> tables = new ArrayList<>();
         for (String name : names) {
             tables.add(compare(all.get(name), brokers));
@@ -72,6 +98,10 @@ public final class Compare implements Callable<Integer> {
         running.values().forEach(BrokerUnderTest.Running::close);
         ProcessFolders.delete(folder);
         tables.forEach(FigureTable::print);
+        if (isQuick) {
+            new RecordedFigures(home.resolve("org.rmqtt.bench/figures.tsv"))
+                    .compare(tables, home.resolve("org.rmqtt.bench/target/figures.tsv"));
+        }
         return 0;
     }
 
@@ -84,9 +114,8 @@ public final class Compare implements Callable<Integer> {
 
     private FigureTable compare(Workload workload, List<BrokerUnderTest> brokers)
             throws IOException, InterruptedException {
-        List<BrokerUnderTest> able = brokers.stream()
-                .filter(broker -> workload.peers().contains(broker.name()))
-                .toList();
+        List<BrokerUnderTest> able =
+                brokers.stream().filter(broker -> workload.isFor(broker.name())).toList();
         FigureTable table = new FigureTable(
                 workload.name(), able.stream().map(BrokerUnderTest::name).toList());
         for (int round = 1; round <= rounds; round++) {

@@ -29,7 +29,22 @@ final class FigureTable {
         return (sorted.get((size - 1) / 2) + sorted.get(size / 2)) / 2;
     }
 
+    /** For each figure the first broker's median, in times of the second one's; by workload and figure, with a tab between. */
+    Map<String, Double> ratios() {
+        Map<String, Double> ratios = new LinkedHashMap<>();
+        if (brokers.size() > 1) {
+            figures.forEach((figure, values) -> ratios.put(
+                    workload + "\t" + figure, median(values.get(brokers.get(0))) / median(values.get(brokers.get(1)))));
+        }
+        ratios.values().removeIf(ratio -> !Double.isFinite(ratio));
+        return ratios;
+    }
+
     void print() {
+        if (brokers.isEmpty()) {
+            System.out.println("\nnone of the brokers does " + workload);
+            return;
+        }
         StringBuilder head = new StringBuilder("\n| ").append(workload).append(" |");
         StringBuilder line = new StringBuilder("|---|");
         for (String broker : brokers) {

@@ -27,6 +27,7 @@ import org.rmqtt.bench.load.StuckReader;
  */
 record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int CLIENTS = 10_000;
+    private static final int STORMS = 5;
     private static final int MANY_CLIENTS = 19_000;
     private static final int CROWD = 15_000;
     private static final int FILTERS = 200_000;
@@ -36,11 +37,17 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int LARGE = 10_000_000;
     private static final int BYSTANDER_RATE = 200;
     private static final int CONNECT_SECONDS = 10;
-    private static final List<String> ALL = List.of("rmqtt", "mosquitto", "hivemq", "mica", "relay");
-    private static final List<String> REAL = ALL.subList(0, 4);
+    private static final List<String> ALL = List.of("rmqtt", "rmqtt-equipped", "mosquitto", "hivemq", "mica", "relay");
+    private static final List<String> REAL = ALL.subList(0, ALL.size() - 1);
+    private static final List<String> SECURE = List.of("rmqtt-tls", "mosquitto-tls", "hivemq-tls");
     private static final List<String> BRIDGING = List.of("rmqtt-bridge");
     private static final List<String> RULED = List.of("rmqtt", "rmqtt-acl");
     private static final List<String> KEEPING = List.of("rmqtt", "rmqtt-ram", "hivemq-disk");
+
+    /** Whether a broker takes part; a baseline does wherever this broker does. */
+    boolean isFor(String broker) {
+        return peers.contains(broker.startsWith(Brokers.BASELINE) ? "rmqtt" : broker);
+    }
 
     /** Does it once. */
     @FunctionalInterface
@@ -82,6 +89,10 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                                 (broker, warmUp, seconds) ->
                                         Map.of("seconds to the first CONNACK", broker.startSeconds())),
                         new Workload("connect", true, ALL, Workload::connect),
+                        new Workload("storms", true, ALL, Workload::storms),
+                        new Workload("small", true, List.of("rmqtt-small", "mosquitto"), Workload::small),
+                        new Workload("tls-handshakes", false, SECURE, TlsWorkloads::handshakes),
+                        new Workload("tls-pairs", false, SECURE, TlsWorkloads::pairs),
                         new Workload("filters", true, REAL, Workload::filters),
                         new Workload("retained", true, REAL, Workload::retained),
                         new Workload("large", false, REAL, Workload::large),
@@ -108,6 +119,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
             Map<String, Double> figures = new LinkedHashMap<>();
             figures.put("p50 ms", latency.getValueAtPercentile(50) / 1e6);
             figures.put("p99 ms", latency.getValueAtPercentile(99) / 1e6);
+            figures.put("p99.9 ms", latency.getValueAtPercentile(99.9) / 1e6);
             figures.put("CPU microseconds of a message", 1e6 / result.perCpuSecond());
             return figures;
         });
@@ -208,6 +220,38 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
         try (ConnectLoad load = load(broker)) {
             figures.put("CONNECT per CPU-second, fourth storm", load.storm(CLIENTS));
         }
+        return figures;
+    }
+
+    /** One storm after the other, from the start on. */
+    private static Map<String, Double> storms(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        for (int i = 1; i <= STORMS; i++) {
+            broker.settle();
+            try (ConnectLoad load = load(broker)) {
+                figures.put("CONNECT per CPU-second, storm " + i, load.storm(CLIENTS));
+            }
+        }
+        return figures;
+    }
+
+    /** On one core with 1 GB, and no heap given. */
+    private static Map<String, Double> small(BrokerUnderTest.Running broker, int warmUp, int seconds)
+            throws IOException {
+        Map<String, Double> figures = new LinkedHashMap<>();
+        broker.settle();
+        figures.put("resident MB, new", broker.residentBytes() / (1 << 20));
+        try (ConnectLoad load = load(broker)) {
+            load.storm(CLIENTS);
+            broker.settle();
+            figures.put("resident MB, 10,000 connections", broker.residentBytes() / (1 << 20));
+        }
+        figures.put(
+                "100 pairs, QoS 1, per CPU-second",
+                new Plan(Shape.PAIRS, 100, 1, PAYLOAD, 16, 0)
+                        .on(broker, warmUp, seconds)
+                        .perCpuSecond());
         return figures;
     }
 

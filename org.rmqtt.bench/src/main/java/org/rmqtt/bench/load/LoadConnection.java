@@ -5,17 +5,19 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.ByteBuffer;
+import java.nio.channels.ByteChannel;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 
 /** One connection of the load: publishes with a fixed window, or receives and acknowledges. Confined to the load's thread. */
 final class LoadConnection {
     private static final int BUFFER = 1 << 12;
 
     private final LoadEvents run;
-    private final SocketChannel channel;
+    private final ByteChannel channel;
     private final SelectionKey key;
     private ByteBuffer in = ByteBuffer.allocateDirect(BUFFER);
     private ByteBuffer out = ByteBuffer.allocateDirect(BUFFER);
@@ -39,13 +41,28 @@ final class LoadConnection {
             int qos,
             boolean isClean)
             throws IOException {
+        this(run, selector, address, clientId, topic, qos, isClean, null);
+    }
+
+    /** The same over TLS, unless that is null. */
+    LoadConnection(
+            LoadEvents run,
+            Selector selector,
+            InetSocketAddress address,
+            String clientId,
+            String topic,
+            int qos,
+            boolean isClean,
+            SSLContext tls)
+            throws IOException {
         this.run = run;
         this.topic = topic == null ? null : Frames.utf8(topic);
         this.qos = qos;
-        channel = SocketChannel.open(address);
-        channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
-        channel.configureBlocking(false);
-        key = channel.register(selector, SelectionKey.OP_READ, this);
+        SocketChannel socket = SocketChannel.open(address);
+        socket.setOption(StandardSocketOptions.TCP_NODELAY, true);
+        channel = tls == null ? socket : new TlsChannel(socket, tls.createSSLEngine());
+        socket.configureBlocking(false);
+        key = socket.register(selector, SelectionKey.OP_READ, this);
         write(Frames.connect(clientId, isClean));
     }
 
@@ -108,7 +125,8 @@ final class LoadConnection {
         out.flip();
         channel.write(out);
         out.compact();
-        int interest = out.position() > 0 ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
+        boolean waits = out.position() > 0 || channel instanceof TlsChannel tls && tls.hasUnsent();
+        int interest = waits ? SelectionKey.OP_READ | SelectionKey.OP_WRITE : SelectionKey.OP_READ;
         if (key.interestOps() != interest) {
             key.interestOps(interest);
         }
@@ -131,6 +149,9 @@ final class LoadConnection {
         }
         if (out.position() > 0) {
             flush();
+        }
+        if (full && channel instanceof TlsChannel) {
+            read();
         }
     }
 

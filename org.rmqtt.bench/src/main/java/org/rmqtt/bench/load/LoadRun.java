@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import org.HdrHistogram.Histogram;
 
 /**
@@ -15,6 +16,7 @@ public final class LoadRun implements LoadEvents {
     private static final long SECOND = 1_000_000_000L;
 
     private final LoadSettings settings;
+    private final SSLContext tls;
     private final Selector selector;
     private final BrokerCpu cpu;
     private final List<LoadConnection> publishers = new ArrayList<>();
@@ -29,7 +31,13 @@ public final class LoadRun implements LoadEvents {
 
     /** A run that has not begun. */
     public LoadRun(LoadSettings settings) throws IOException {
+        this(settings, null);
+    }
+
+    /** The same over TLS. */
+    public LoadRun(LoadSettings settings, SSLContext tls) throws IOException {
         this.settings = settings;
+        this.tls = tls;
         this.selector = Selector.open();
         this.cpu = new BrokerCpu(settings.brokerPids());
         this.copies = settings.copies();
@@ -72,7 +80,8 @@ public final class LoadRun implements LoadEvents {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", settings.port());
         String run = Long.toString(System.nanoTime(), 36);
         for (int i = 0; i < settings.receivers(); i++) {
-            LoadConnection receiver = new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos());
+            LoadConnection receiver =
+                    new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos(), true, tls);
             receivers.add(receiver);
             await(i + 1);
         }
@@ -85,7 +94,7 @@ public final class LoadRun implements LoadEvents {
         InetSocketAddress publishAddress = new InetSocketAddress("127.0.0.1", settings.publishPort());
         for (int i = 0; i < settings.publishers(); i++) {
             LoadConnection publisher = new LoadConnection(
-                    this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos());
+                    this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos(), true, tls);
             publishers.add(publisher);
             await(i + 1);
         }

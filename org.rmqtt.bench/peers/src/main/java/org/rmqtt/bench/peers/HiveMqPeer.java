@@ -14,14 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * HiveMQ CE for everybody on the loopback address. Arguments: the port, and a folder of its own; if that ends with {@code -disk},
+ * HiveMQ CE for everybody on the loopback address. Arguments: the port, a folder of its own, and further listeners as XML.
+ * If the folder ends with {@code -disk},
  * it keeps its sessions there, else in memory.
  */
 public final class HiveMqPeer {
     private static final String CONFIG =
             """
             <hivemq>
-              <listeners><tcp-listener><port>%d</port><bind-address>127.0.0.1</bind-address></tcp-listener></listeners>
+              <listeners><tcp-listener><port>%d</port><bind-address>127.0.0.1</bind-address></tcp-listener>%s</listeners>
               <persistence><mode>%s</mode></persistence>
               <mqtt>
                 <queued-messages><max-queue-size>100000</max-queue-size></queued-messages>
@@ -38,7 +39,7 @@ public final class HiveMqPeer {
         Path folder = Path.of(args[1]);
         Path config = Files.createDirectories(folder.resolve("conf"));
         Files.writeString(config.resolve("config.xml"), CONFIG.formatted(
-                        Integer.parseInt(args[0]), args[1].endsWith("-disk") ? "file" : "in-memory"));
+                        Integer.parseInt(args[0]), args[2], args[1].endsWith("-disk") ? "file" : "in-memory"));
         EmbeddedHiveMQ broker = EmbeddedHiveMQ.builder()
                 .withConfigurationFolder(config)
                 .withDataFolder(Files.createDirectories(folder.resolve("data")))
