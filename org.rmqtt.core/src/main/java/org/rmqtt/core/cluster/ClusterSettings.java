@@ -22,5 +22,5 @@ public record ClusterSettings(
         PeerSettings peers) {
     /** The defaults of the plug-in's file. */
     public static final ClusterSettings DEFAULT = new ClusterSettings(
-            Duration.ofSeconds(5), false, false, Duration.ofSeconds(6), Duration.ofSeconds(10), PeerSettings.DEFAULT);
+            Duration.ofSeconds(5), false, true, Duration.ofSeconds(6), Duration.ofSeconds(10), PeerSettings.DEFAULT);
 }

@@ -1,38 +1,36 @@
 package org.rmqtt.core.peer;
 
-import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
-import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.rmqtt.api.connection.SessionLoop;
 
-/** What other nodes have said that they have applied, and who waits until all have. Any thread. */
+/**
+ * What other nodes have said that they have applied, and who waits until all have. A node that has fallen silent is not waited for: it
+ * could not say so, and the clients of a dead node subscribe elsewhere just then. No more wait than SUBSCRIBEs are under way. Any thread.
+ */
 public final class AppliedReports {
     private final Map<Long, Long> applied = new HashMap<>();
-    private final List<Wait> waits = new ArrayList<>();
+    private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::index));
+    private final LongPredicate isSilent;
 
-    private static final class Wait {
-        final long index;
-        final SessionLoop loop;
-        final Runnable then;
-        boolean done;
+    /** One timer serves all: a lower index has waited longer. */
+    private boolean hasTimer;
 
-        Wait(long index, SessionLoop loop, Runnable then) {
-            this.index = index;
-            this.loop = loop;
-            this.then = then;
-        }
+    private record Wait(long index, SessionLoop loop, Runnable then, long dueNanos, Runnable onTimeout) {}
+
+    AppliedReports(LongPredicate isSilent) {
+        this.isSilent = isSilent;
     }
 
     /** A node has said where it is. */
     synchronized void applied(long nodeId, long index) {
-        Long before = applied.put(nodeId, index);
-        if (!waits.isEmpty() && (before == null || before < index)) {
-            check();
-        }
+        applied.put(nodeId, index);
+        check();
     }
 
     synchronized void gone(long nodeId) {
@@ -56,40 +54,47 @@ public final class AppliedReports {
      *
      * @param onTimeout told if the time has passed
      */
-    public void whenAll(
+    public synchronized void whenAll(
             Collection<Long> nodes, long index, SessionLoop loop, Runnable then, long millis, Runnable onTimeout) {
-        Wait wait = new Wait(index, loop, then);
-        synchronized (this) {
-            nodes.forEach(node -> applied.putIfAbsent(node, 0L));
-            waits.add(wait);
-            check();
-            if (wait.done) {
-                return;
+        nodes.forEach(node -> applied.putIfAbsent(node, 0L));
+        waits.add(new Wait(index, loop, then, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), onTimeout));
+        check();
+        setTimer();
+    }
+
+    private void setTimer() {
+        Wait first = waits.peek();
+        if (first != null && !hasTimer) {
+            hasTimer = true;
+            first.loop().schedule(this::giveUp, first.dueNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private synchronized void giveUp() {
+        hasTimer = false;
+        long now = System.nanoTime();
+        while (!waits.isEmpty() && now - waits.peek().dueNanos() >= 0) {
+            Wait late = waits.poll();
+            late.loop().execute(late.onTimeout());
+            late.loop().execute(late.then());
+        }
+        setTimer();
+    }
+
+    /** Lets those go on who need not wait any more; to be called when a node has fallen silent, too. */
+    synchronized void check() {
+        if (waits.isEmpty()) {
+            return;
+        }
+        long everywhere = Long.MAX_VALUE;
+        for (Map.Entry<Long, Long> node : applied.entrySet()) {
+            if (!isSilent.test(node.getKey())) {
+                everywhere = Math.min(everywhere, node.getValue());
             }
         }
-        loop.schedule(
-                () -> {
-                    if (giveUp(wait)) {
-                        onTimeout.run();
-                        then.run();
-                    }
-                },
-                millis,
-                TimeUnit.MILLISECONDS);
-    }
-
-    private synchronized boolean giveUp(Wait wait) {
-        return waits.remove(wait);
-    }
-
-    private void check() {
-        for (Iterator<Wait> all = waits.iterator(); all.hasNext(); ) {
-            Wait wait = all.next();
-            if (applied.values().stream().allMatch(index -> index >= wait.index)) {
-                all.remove();
-                wait.done = true;
-                wait.loop.execute(wait.then);
-            }
+        while (!waits.isEmpty() && waits.peek().index() <= everywhere) {
+            Wait done = waits.poll();
+            done.loop().execute(done.then());
         }
     }
 }

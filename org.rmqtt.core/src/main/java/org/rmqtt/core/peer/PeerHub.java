@@ -67,7 +67,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final Map<Long, RecentNumbers> recent = new ConcurrentHashMap<>();
     private final WillNumbers wills = new WillNumbers();
     private final AppliedWaits waits = new AppliedWaits();
-    private final AppliedReports reports = new AppliedReports();
+    private final AppliedReports reports = new AppliedReports(this::isSilent);
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
     private final List<NodeRef> upInCommand = new ArrayList<>();
     private final List<MovedClient> movedInCommand = new ArrayList<>();
@@ -77,6 +77,7 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     private volatile Runnable silenceListener = () -> {};
     private final List<NodeRef> reportTo = new ArrayList<>();
+    private final Set<NodeRef> reportsUnderWay = ConcurrentHashMap.newKeySet();
     private volatile PeerSettings settings = PeerSettings.DEFAULT;
     private volatile PeerNetwork network;
     private volatile PeerItems items;
@@ -219,6 +220,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         change.accept(silence);
         if (before != silence.isOver()) {
             LOG.debug("node {} {}", node, before ? "has fallen silent" : "answers again");
+            reports.check();
             silenceListener.run();
         }
     }
@@ -235,8 +237,12 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     /** Whether another node is up and answers; any thread. */
     public boolean hears(long node) {
+        return peers.containsKey(node) && !isSilent(node);
+    }
+
+    private boolean isSilent(long node) {
         Silence silence = silent.get(node);
-        return peers.containsKey(node) && (silence == null || silence.isOver());
+        return silence != null && !silence.isOver();
     }
 
     /** The other nodes that are up and do not answer; any thread. */
@@ -337,7 +343,13 @@ public final class PeerHub implements PeerListener, StateObserver {
     public void end(long index) {
         waits.reached(index);
         for (NodeRef to : reportTo) {
-            sendFrame(to, 0, frame(to));
+            if (reportsUnderWay.add(to)) {
+                // one report for all commands that are applied until the loop comes to it
+                loop(0).execute(() -> {
+                    reportsUnderWay.remove(to);
+                    sendFrame(to, 0, frame(to));
+                });
+            }
         }
         reportTo.clear();
     }

@@ -32,7 +32,7 @@ class ClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).key("subscribe_ack", "\"all\"").startAll();
+        nodes = new ClusterNodes(directory, 3).startAll();
     }
 
     @AfterAll

@@ -240,7 +240,7 @@ public @interface RaftConfig {
     /** Read by the core. */
     @AttributeDefinition(name = "SUBACK", description = "local, or all: when every live node knows. Live.")
     @Takes(words = {"local", "all"})
-    String subscribe__ack() default "local";
+    String subscribe__ack() default "all";
 
     /** Storage. */
     @AttributeDefinition(
