@@ -145,7 +145,13 @@ public final class LogSettings {
 
     /** The checked settings. */
     /** Where lines of a logger have gone since an earlier release: a file that names only the old one means both. */
-    private static final Map<String, String> MOVED = Map.of("org.rmqtt.core.session", "org.rmqtt.core.client");
+    private static final Map<String, String> MOVED = Map.of(
+            "org.rmqtt.core.session",
+            "org.rmqtt.core.client",
+            "org.rmqtt.core.hook",
+            "org.rmqtt.core.plugin",
+            "org.rmqtt.core.event",
+            "org.rmqtt.core.plugin");
 
     private record Checked(String to, Level level, boolean json, int node, Map<String, Level> levels) {
         static Checked of(Config config) {
