@@ -21,6 +21,10 @@
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
     <test.timeout.seconds>1200</test.timeout.seconds>
+    <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- -Djacoco.skip=false measures what the unit tests cover -->
+    <jacoco.skip>true</jacoco.skip>
 
     <!-- OSGi runtime -->
     <felix.framework.version>7.0.5</felix.framework.version>

@@ -33,6 +33,8 @@
   </dependencies>
 
   <properties>
+    <!-- whole brokers, clusters of them and long simulations: verify runs them, test does not -->
+    <slow.tests>**/core/broker/*Test, **/core/cluster/**/*Test, **/*SimulationTest</slow.tests>
     <!-- counts that .ci/soak raises -->
     <rmqtt.simulation.seeds>200</rmqtt.simulation.seeds>
     <rmqtt.seed>0</rmqtt.seed>
@@ -43,6 +45,20 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <excludes><exclude>${slow.tests}</exclude></excludes>
+          <systemPropertyVariables>
+            <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
+            <rmqtt.seed>${rmqtt.seed}</rmqtt.seed>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+        <configuration>
+          <includes><include>${slow.tests}</include></includes>
+          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
+          <!-- most of them wait for something -->
+          <forkCount>3</forkCount>
           <systemPropertyVariables>
             <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
             <rmqtt.seed>${rmqtt.seed}</rmqtt.seed>

@@ -60,11 +60,9 @@
           <!-- schedules of faults that .ci/soak runs -->
           <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
           <!-- most of them wait for something -->
-          <forkCount>2</forkCount>
-          <!-- the short ones come last, so that both processes end at about the same time -->
+          <forkCount>3</forkCount>
+          <!-- the short ones come last, so that the processes end at about the same time -->
           <runOrder>alphabetical</runOrder>
-          <!-- the optimising compiler would take processor time from the brokers, for code that ends soon -->
-          <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>

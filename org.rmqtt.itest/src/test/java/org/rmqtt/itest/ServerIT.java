@@ -20,8 +20,10 @@ class ServerIT {
 
     @Test
     void saysWhatListensWhereAndEndsWithZeroOnSigterm() throws Exception {
-        try (BrokerProcess broker =
-                BrokerProcess.in(directory).key("http.laddr", "\"127.0.0.1:0\"").start()) {
+        try (BrokerProcess broker = BrokerProcess.in(directory)
+                .unpacking()
+                .key("http.laddr", "\"127.0.0.1:0\"")
+                .start()) {
             broker.awaitLine(line ->
                     line.matches(" +tcp\\.external +127\\.0\\.0\\.1:" + broker.port() + ", anonymous clients too"));
             broker.awaitLine(line -> line.matches(" +console +http://127\\.0\\.0\\.1:[1-9]\\d+/system/console"));
@@ -76,7 +78,7 @@ class ServerIT {
 
     @Test
     void aLaterStartHasItsPluginsAndItsConsoleToo() throws Exception {
-        try (BrokerProcess first = BrokerProcess.in(directory).start()) {
+        try (BrokerProcess first = BrokerProcess.in(directory).unpacking().start()) {
             assertThat(first.terminate()).isZero();
         }
         assertThat(directory.resolve("data/bundles/.first"))
