@@ -1,0 +1,28 @@
+package org.rmqtt.itest.cluster;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.ClusterNodes;
+
+/** Keys of the Raft plug-in that the core acts on. A soak test, since it needs a cluster of its own for one change. */
+@Tag("soak")
+class ClusterTermsIT {
+    @Test
+    void aChangeReachesTheRunningCore(@TempDir Path directory) throws Exception {
+        try (ClusterNodes nodes = new ClusterNodes(directory, 3)) {
+            nodes.key("on_isolation", "\"keep\"").startAll();
+            try (Client client = Client.clean("cut-off", nodes.port(1))) {
+                nodes.change(1, "on_isolation", "\"close\"");
+                nodes.await(1, "the edited configuration is taken over");
+
+                nodes.kill(2);
+                nodes.kill(3);
+
+                client.awaitDisconnected();
+            }
+        }
+    }
+}
