@@ -1,6 +1,5 @@
 package org.rmqtt.core.journal;
 
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
@@ -17,15 +16,37 @@ public final class StoredShelf implements SessionShelf {
 
     private static final int LEAST_ROOM = 8;
 
+    /** A long queue grows by boards of this size: an array of millions would stop all clients each time that it is copied. */
+    private static final int MOST_ROOM = 4096;
+
     private final LoopMemory memory;
-    private long[] entries = new long[LEAST_ROOM];
 
-    /** Null as long as each message is in the record of its entry. */
-    private StoredMessage[] messages;
+    /** Both null if there is no message; no board is empty. */
+    private Board first;
 
-    private int first;
+    private Board last;
     private int size;
     private boolean hasShares;
+
+    /** Some messages in a row, at the places from {@code from} to before {@code to}. */
+    private static final class Board {
+        final long[] entries;
+
+        /** Null as long as each message is in the record of its entry. */
+        StoredMessage[] messages;
+
+        int from;
+        int to;
+        Board next;
+
+        Board(int room) {
+            entries = new long[room];
+        }
+
+        StoredMessage message(int place) {
+            return messages == null ? null : messages[place];
+        }
+    }
 
     /** An empty one. */
     public StoredShelf(LoopMemory memory) {
@@ -48,65 +69,62 @@ public final class StoredShelf implements SessionShelf {
     }
 
     void addLast(long entry, StoredMessage message, boolean isShared) {
-        makeRoom();
-        put((first + size) % entries.length, entry, message, isShared);
+        if (last == null) {
+            last = newBoard();
+            first = last;
+        } else if (last.to == last.entries.length) {
+            last.next = newBoard();
+            last = last.next;
+        }
+        put(last, last.to++, entry, message, isShared);
     }
 
     void addFirst(long entry, StoredMessage message, boolean isShared) {
-        makeRoom();
-        first = (first + entries.length - 1) % entries.length;
-        put(first, entry, message, isShared);
+        if (first == null || first.from == 0) {
+            Board board = newBoard();
+            board.from = board.entries.length;
+            board.to = board.from;
+            board.next = first;
+            first = board;
+            last = last == null ? board : last;
+        }
+        put(first, --first.from, entry, message, isShared);
     }
 
-    private void put(int place, long entry, StoredMessage message, boolean isShared) {
-        entries[place] = entry;
-        if (message != null && messages == null) {
-            messages = new StoredMessage[entries.length];
-        }
-        if (messages != null) {
-            messages[place] = message;
+    private Board newBoard() {
+        return new Board(Math.max(LEAST_ROOM, Math.min(MOST_ROOM, size / 2)));
+    }
+
+    private void put(Board board, int place, long entry, StoredMessage message, boolean isShared) {
+        board.entries[place] = entry;
+        if (message != null) {
+            board.messages = board.messages == null ? new StoredMessage[board.entries.length] : board.messages;
+            board.messages[place] = message;
         }
         hasShares |= isShared;
         size++;
         memory.weigh(message != null && message.shelve() ? PLACE + MESSAGE : PLACE);
     }
 
-    private void makeRoom() {
-        if (size < entries.length) {
-            return;
-        }
-        int room = size + size / 2;
-        entries = inOrder(entries, new long[room]);
-        messages = messages == null ? null : inOrder(messages, new StoredMessage[room]);
-        first = 0;
-    }
-
-    /** Copies a full ring into an array, the oldest first. */
-    private <T> T inOrder(T ring, T array) {
-        int untilEnd = size - first;
-        System.arraycopy(ring, first, array, 0, untilEnd);
-        System.arraycopy(ring, 0, array, untilEnd, first);
-        return array;
-    }
-
     /** Takes out the oldest messages, to be read. */
-    private StoredEntries take(int count) {
+    StoredEntries take(int count) {
         long[] some = new long[count];
         StoredMessage[] theirs = new StoredMessage[count];
         for (int i = 0; i < count; i++) {
-            some[i] = entries[first];
-            if (messages != null) {
-                theirs[i] = messages[first];
-                messages[first] = null;
+            int place = first.from++;
+            some[i] = first.entries[place];
+            theirs[i] = first.message(place);
+            if (theirs[i] != null) {
+                first.messages[place] = null;
             }
             memory.weigh(theirs[i] != null && theirs[i].unshelve() ? -PLACE - MESSAGE : -PLACE);
-            first = (first + 1) % entries.length;
             size--;
+            if (first.from == first.to) {
+                first = first.next;
+            }
         }
         if (size == 0) {
-            entries = Arrays.copyOf(entries, LEAST_ROOM);
-            messages = null;
-            first = 0;
+            last = null;
             hasShares = false;
         }
         return new StoredEntries(some, theirs);
@@ -132,11 +150,12 @@ public final class StoredShelf implements SessionShelf {
 
     @Override
     public void stay(Journal journal, LongConsumer records) {
-        for (int i = 0; i < size; i++) {
-            int place = (first + i) % entries.length;
-            records.accept(entries[place]);
-            if (messages != null && messages[place] != null) {
-                messages[place].stay(journal, records);
+        for (Board board = first; board != null; board = board.next) {
+            for (int place = board.from; place < board.to; place++) {
+                records.accept(board.entries[place]);
+                if (board.message(place) != null) {
+                    board.message(place).stay(journal, records);
+                }
             }
         }
     }
