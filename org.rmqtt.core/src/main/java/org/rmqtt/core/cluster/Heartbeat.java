@@ -12,10 +12,13 @@ import org.rmqtt.wire.HeartbeatProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a member does five times in each failure detection time. Confined to the cluster's thread. */
+/** What a member does five times in each failure detection time, and once a second at least. Confined to the cluster's thread. */
 final class Heartbeat implements StateObserver {
     private static final Logger LOG = LoggerFactory.getLogger(Heartbeat.class);
     private static final int BEATS_PER_TIMEOUT = 5;
+
+    /** The time may be lowered while nodes run, here or at another node first: then a beat must not be far off. */
+    private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Cluster cluster;
     private final Reconciler reconciler;
@@ -70,7 +73,8 @@ final class Heartbeat implements StateObserver {
         } catch (RuntimeException e) {
             LOG.error("the look at the cluster failed", e);
         }
-        cluster.thread.schedule(() -> beat(member), timeout / BEATS_PER_TIMEOUT, TimeUnit.NANOSECONDS);
+        cluster.thread.schedule(
+                () -> beat(member), Math.min(timeout / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
     }
 
     private HeartbeatProto.Builder heartbeat() {

@@ -11,6 +11,21 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 @Tag("soak")
 class ClusterTermsIT {
     @Test
+    void aTimeOutThatIsLoweredCountsAtOnce(@TempDir Path directory) throws Exception {
+        try (ClusterNodes nodes = new ClusterNodes(directory, 3)) {
+            nodes.key("node_down_timeout", "\"1h\"").startAll();
+            for (int node = 1; node <= 2; node++) {
+                nodes.change(node, "node_down_timeout", "\"3s\"");
+                nodes.await(node, "the edited configuration is taken over");
+            }
+
+            nodes.kill(3);
+
+            nodes.awaitAny("node 3 is declared down", 1, 2);
+        }
+    }
+
+    @Test
     void aChangeReachesTheRunningCore(@TempDir Path directory) throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)) {
             nodes.key("on_isolation", "\"keep\"").startAll();
