@@ -64,10 +64,12 @@ final class Server implements AutoCloseable {
     private void installRest() {
         try {
             installation.installRest();
-        } catch (BundleException e) {
-            LOG.error("plug-ins and the console cannot be installed", e);
-        } catch (IllegalStateException e) {
-            LOG.debug("the broker stopped before everything was installed", e);
+        } catch (BundleException | IllegalStateException e) {
+            if (stopping.get() || framework.getState() == Bundle.STOPPING) {
+                LOG.debug("the broker stopped before everything was installed", e);
+            } else {
+                LOG.error("plug-ins and the console cannot be installed", e);
+            }
         }
     }
 
