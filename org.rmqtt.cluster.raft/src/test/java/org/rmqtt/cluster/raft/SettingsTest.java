@@ -45,7 +45,7 @@ class SettingsTest {
 
         assertThat(SettingsReader.terms(Member.config(keys)))
                 .isEqualTo(new ClusterTerms(
-                        Duration.ofSeconds(2), true, false, Duration.ofSeconds(3), Duration.ofSeconds(4), 5, 6));
+                        Duration.ofSeconds(2), true, true, Duration.ofSeconds(3), Duration.ofSeconds(4), 5, 6));
     }
 
     @ParameterizedTest
