@@ -16,7 +16,8 @@
 
   <dependencies>
     <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-community-edition-embedded</artifactId><version>2025.5</version></dependency>
-    <!-- the artifact has its libraries as runtime dependencies; the two that the sources here name are compiled against -->
+    <!-- the artifact has its libraries as runtime dependencies; those that the sources here name, or its classes do, are compiled against -->
+    <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>33.3.1-jre</version></dependency>
     <dependency><groupId>com.hivemq</groupId><artifactId>hivemq-extension-sdk</artifactId><version>4.46.1</version></dependency>
     <dependency><groupId>io.dropwizard.metrics</groupId><artifactId>metrics-core</artifactId><version>4.2.37</version></dependency>
     <dependency><groupId>org.dromara.mica-mqtt</groupId><artifactId>mica-mqtt-server</artifactId><version>2.5.10</version></dependency>

@@ -146,6 +146,8 @@ final class Brokers {
         Map<String, String> environment = Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),
+                "RMQTT_MACHINE",
+                isSmall ? "small" : "",
                 "RMQTT_JAVA_OPTS",
                 isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap));
         return new BrokerUnderTest(name, command, environment, port, folder, true);
