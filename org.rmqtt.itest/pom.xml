@@ -57,7 +57,7 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- schedules of faults that .ci/soak runs -->
+          <!-- .ci/run adds the group long, .ci/soak both -->
           <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
           <!-- most of them wait for something -->
           <forkCount>3</forkCount>
@@ -80,7 +80,7 @@
   </build>
 
   <properties>
-    <rmqtt.excluded.groups>soak</rmqtt.excluded.groups>
+    <rmqtt.excluded.groups>long,soak</rmqtt.excluded.groups>
     <!-- counts that .ci/soak raises -->
     <rmqtt.cycles>5</rmqtt.cycles>
     <rmqtt.seeds>20</rmqtt.seeds>

@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -72,6 +73,7 @@ class DataFolderIT {
 
     /** Of commit ab822a8, which kept no messages. */
     @Test
+    @Tag("long")
     void oneOfLevel2Opens() throws Exception {
         open("level-2", "d68d2ab0-25c2-438f-9e40-9b8a9cfdf6c5", "hZbnrbkm1hUBwLogiceO");
         expect("in-snapshot", "all/new=3");

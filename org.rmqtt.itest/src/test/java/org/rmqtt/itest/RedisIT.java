@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.rmqtt.session.storage.redis.RedisServer;
 
 /** What a node keeps in Redis is there again after a kill and after an orderly end, of the node and of Redis. */
 @EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
+@Tag("long")
 class RedisIT extends RestartIT {
     private static final int MESSAGES = 2000;
     private static final int UNDER_WAY = 50;

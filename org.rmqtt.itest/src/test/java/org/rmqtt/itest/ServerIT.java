@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -47,6 +48,7 @@ class ServerIT {
     }
 
     @Test
+    @Tag("long")
     void theScriptKeepsTheClassesOfABrokerForTheNextStart() throws Exception {
         Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
         try (BrokerProcess refused =

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -82,6 +83,7 @@ class StoreIT {
     }
 
     @Test
+    @Tag("long")
     void aBackUpOfARunningNodeGoesOnElsewhere() throws Exception {
         Path copy = directory.resolve("copy");
         Path lines = directory.resolve("lines");

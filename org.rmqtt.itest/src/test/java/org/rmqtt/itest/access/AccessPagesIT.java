@@ -7,6 +7,7 @@ import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.rmqtt.itest.fixture.Peer;
 
 /** The dashboard's pages for users, rules and bans, in a real browser. */
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
+@Tag("long")
 class AccessPagesIT {
     @TempDir
     Path directory;

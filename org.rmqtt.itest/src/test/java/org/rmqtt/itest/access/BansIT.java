@@ -10,6 +10,7 @@ import static org.rmqtt.itest.access.Logins.until;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -67,6 +68,7 @@ class BansIT {
     }
 
     @Test
+    @Tag("long")
     void allNodesHaveThemAlsoOneThatWasAway() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                 .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-auth-file']")

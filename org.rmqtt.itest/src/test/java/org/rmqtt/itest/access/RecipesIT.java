@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
 
 /** The recipes of docs/security.md, as they stand there but for addresses and folders. */
+@Tag("long")
 class RecipesIT {
     private static final Pattern FILE =
             Pattern.compile("```toml\n# (?:plugins/)?([\\w-]+)\\.toml\n(.*?)```", Pattern.DOTALL);

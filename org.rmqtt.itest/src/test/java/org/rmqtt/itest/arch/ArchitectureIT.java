@@ -13,13 +13,20 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 /** The shape of the code: no package cycles, imports in one direction, Netty where it belongs. */
 class ArchitectureIT {
     private static final JavaClasses ALL = new ClassFileImporter()
-            .importPaths(
-                    List.of("api", "core", "transport", "config", "runtime", "console", "launcher", "plugin.template")
-                            .stream()
-                            .map(bundle -> BrokerProcess.root()
-                                    .resolve("org.rmqtt." + bundle)
-                                    .resolve("target/classes"))
-                            .toArray(Path[]::new));
+            .importPaths(List.of(
+                            "api",
+                            "core",
+                            "transport",
+                            "config",
+                            "runtime",
+                            "console",
+                            "launcher",
+                            "http.api",
+                            "plugin.template")
+                    .stream()
+                    .map(bundle ->
+                            BrokerProcess.root().resolve("org.rmqtt." + bundle).resolve("target/classes"))
+                    .toArray(Path[]::new));
 
     @Test
     void packagesAreFreeOfCycles() {

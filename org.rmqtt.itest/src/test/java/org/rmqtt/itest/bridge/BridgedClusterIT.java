@@ -9,12 +9,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** Three nodes with the same bridges are one broker to the other side. */
+@Tag("long")
 class BridgedClusterIT {
 
     @TempDir

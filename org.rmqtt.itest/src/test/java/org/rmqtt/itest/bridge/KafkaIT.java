@@ -21,6 +21,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -28,6 +29,7 @@ import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
+@Tag("long")
 class KafkaIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();

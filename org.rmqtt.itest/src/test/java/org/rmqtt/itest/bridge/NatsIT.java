@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -27,6 +28,7 @@ import org.rmqtt.itest.fixture.Certificates;
 
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasNats")
 @SuppressWarnings("try") // a connection of NATS may be interrupted while it closes
+@Tag("long")
 class NatsIT extends Outages {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -110,6 +111,7 @@ abstract class Outages {
     }
 
     @Test
+    @Tag("long")
     void nothingIsLostWhileTheServerAndTheBrokerFail() throws Exception {
         String out = egress + "/n";
         Numbers.collect(broker.port(), "in");

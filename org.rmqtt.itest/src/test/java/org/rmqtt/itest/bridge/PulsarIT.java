@@ -17,6 +17,7 @@ import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -24,6 +25,7 @@ import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
+@Tag("long")
 class PulsarIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();

@@ -16,11 +16,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.Tools;
 
 @EnabledIf("isThere")
+@Tag("long")
 class ReductStoreIT extends Outages {
     private static final String TIME = "x-reduct-time-";
 

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.rmqtt.itest.fixture.Tools;
 
 /** QUIC listeners with aioquic; what each case expects is in {@code quic.py}. */
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasAioquic")
+@Tag("long")
 class QuicIT {
     private static final Map<String, Integer> PORTS = new HashMap<>();
     private static BrokerProcess broker;

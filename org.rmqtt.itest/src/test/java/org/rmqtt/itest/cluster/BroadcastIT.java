@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -80,6 +81,7 @@ class BroadcastIT {
     }
 
     @Test
+    @Tag("long")
     void clientsStayAndMissNothingWhileThePluginChangesStopsAndGivesWayToRaft() throws Exception {
         try (BrokerProcess one = start(1);
                 BrokerProcess two = start(2);

@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
@@ -122,6 +123,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("long")
     void aNodeComesBackFromItsDiskAndCatchesUp() throws Exception {
         nodes.kill(2);
         try (Client subscriber = Client.durable("sub", nodes.port(3));
@@ -141,6 +143,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("long")
     void aNodeThatIsBackAtOnceGetsWhatCameForItsSessionsMeanwhile() throws Exception {
         try (Client publisher = Client.clean("publisher", nodes.port(1))) {
             Client durable = Client.durable("soon", nodes.port(2));
@@ -207,6 +210,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("long")
     void theMajorityFailsAndComesBackOneAfterTheOther() throws Exception {
         try (Client subscriber = Client.durable("major", nodes.port(3))) {
             subscriber.subscribe("major/#", 1);
@@ -226,6 +230,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("long")
     void allNodesAreKilledAndTheFirstToComeBackRefusesClientsUntilItHasTheSubscriptions() throws Exception {
         Client before = Client.durable("all", nodes.port(1));
         before.subscribe("all/#", 1);
@@ -256,6 +261,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("long")
     void withoutAQuorumConnectedClientsGoOnAndNewOnesAreRefused() throws Exception {
         try (Client publisher = Client.clean("outage-p", nodes.port(1));
                 Client subscriber = Client.durable("outage-s", nodes.port(1))) {

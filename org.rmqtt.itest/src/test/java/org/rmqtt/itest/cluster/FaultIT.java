@@ -21,6 +21,7 @@ import org.rmqtt.itest.fixture.HistoryRules;
  * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryRules}.
  * {@code -Drmqtt.fault.rounds} adds schedules from random seeds, {@code -Drmqtt.fault.seed} repeats the one of a seed.
  */
+@Tag("long")
 class FaultIT {
     private static final int SIZE = 3;
     private static final int ROUNDS = Integer.getInteger("rmqtt.fault.rounds", 0);

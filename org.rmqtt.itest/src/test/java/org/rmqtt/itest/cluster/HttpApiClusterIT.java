@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -258,6 +259,7 @@ class HttpApiClusterIT {
     }
 
     @Test
+    @Tag("long")
     void theClusterGrowsAndShrinksByTheApi(@TempDir Path others) throws Exception {
         try (ClusterNodes nodes =
                 new ClusterNodes(others, 3).listed(2).brokerKey("plugins.default_startups", STARTUPS)) {

@@ -19,6 +19,7 @@ import org.rmqtt.itest.fixture.LinkProxy.Mode;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The way of messages between two nodes is cut for a shorter time than makes a node down. */
+@Tag("long")
 class LinkIT {
     private static final int QOS_1 = 2;
 

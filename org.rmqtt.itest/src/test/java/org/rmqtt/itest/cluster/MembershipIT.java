@@ -11,6 +11,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
@@ -125,6 +126,7 @@ class MembershipIT {
 
     @Test
     @Order(4)
+    @Tag("long")
     void aNodeWithAnEmptiedDiskJoinsAnew() throws Exception {
         String cluster = clusterOf(1);
         try (Client subscriber = Client.durable("lasting", nodes.port(1))) {
@@ -144,6 +146,7 @@ class MembershipIT {
 
     @Test
     @Order(5)
+    @Tag("long")
     void theLeaderIsKilledAndConnectsAndSubscribesWorkAgain() throws Exception {
         int leader = leader();
         nodes.kill(leader);
@@ -161,6 +164,7 @@ class MembershipIT {
 
     @Test
     @Order(6)
+    @Tag("long")
     void aRemovedNodeSaysSoAndJoinsWhenItIsListedAgain() throws Exception {
         nodes.listed(4);
         nodes.launch(4);

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
@@ -50,6 +51,7 @@ class RuntimeIT {
     }
 
     @Test
+    @Tag("long")
     void standAloneBrokersBecomeAClusterAndPartAgain() throws Exception {
         List<Client> clients = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
@@ -14,6 +15,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
 
 /** More messages wait for an absent client than any node of its cluster may have in memory. */
+@Tag("long")
 class UnreadMessagesIT {
     private static final int MESSAGES = 1600;
     private static final String PADDING = "-".repeat(10_000);

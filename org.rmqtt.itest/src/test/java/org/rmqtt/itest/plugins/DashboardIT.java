@@ -3,6 +3,7 @@ package org.rmqtt.itest.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -12,6 +13,7 @@ import org.rmqtt.itest.fixture.Client;
 
 /** The dashboard in a real browser. Pictures of the pages are kept in {@code target/pictures}. */
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
+@Tag("long")
 class DashboardIT {
     @TempDir
     Path directory;

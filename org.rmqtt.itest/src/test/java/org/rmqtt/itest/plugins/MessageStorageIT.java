@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -113,6 +114,7 @@ class MessageStorageIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"disk", "redis"})
+    @Tag("long")
     void messagesAreThereAgainAfterARestart(String type, @TempDir Path ofBroker, @TempDir Path ofRedis)
             throws Exception {
         assumeTrue(type.equals("disk") || RedisServer.isThere());

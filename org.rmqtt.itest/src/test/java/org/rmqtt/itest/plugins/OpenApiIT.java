@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import org.rmqtt.itest.fixture.Scripts;
 import org.rmqtt.itest.fixture.Tools;
 
 /** Clients that others' tools make from openapi.json are typed, and work. */
+@Tag("long")
 class OpenApiIT {
     private static final String JAVA =
             Path.of(System.getProperty("java.home"), "bin", "java").toString();

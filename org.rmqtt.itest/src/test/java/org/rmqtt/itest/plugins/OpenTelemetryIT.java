@@ -16,6 +16,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -173,6 +174,7 @@ class OpenTelemetryIT {
     }
 
     @Test
+    @Tag("long")
     void aCollectorThatIsAwayIsSaidOnceAndSoIsItsReturn() throws Exception {
         String away = "does not take figures";
         collector.answer(503);
@@ -218,6 +220,7 @@ class OpenTelemetryIT {
     }
 
     @Test
+    @Tag("long")
     void wrongSettingsChangeNothingAndRightOnesActAtOnce() throws Exception {
         broker = BrokerProcess.in(directory).plugin(NAME, toml("")).start();
         Path text = Files.writeString(directory.resolve("text.pem"), "no certificate");

@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -51,6 +52,7 @@ class OperationIT {
     }
 
     @Test
+    @Tag("long")
     void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                 .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api']")
@@ -194,6 +196,7 @@ class OperationIT {
     }
 
     @Test
+    @Tag("long")
     void aBackUpCanBeRestoredAndDiagnosticsHaveNoSecret() throws Exception {
         Path second = directory.resolve("second");
         try (BrokerProcess broker = BrokerProcess.in(directory)

@@ -12,6 +12,7 @@ import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.rmqtt.itest.fixture.Peer;
 
 /** An operator's jobs in a real browser, on three nodes with 500 clients. Pictures of all pages are kept in {@code target/pictures}. */
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
+@Tag("long")
 class OperatorIT {
     private static final String SLOW = "slow-consumer";
 

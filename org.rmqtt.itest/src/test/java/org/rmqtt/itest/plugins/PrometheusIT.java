@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.rmqtt.itest.fixture.PrometheusServer;
 import org.rmqtt.itest.fixture.Tools;
 
 /** What a scraper of Prometheus gets. */
+@Tag("long")
 class PrometheusIT {
     @TempDir
     static Path directory;
