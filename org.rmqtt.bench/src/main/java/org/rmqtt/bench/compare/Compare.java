@@ -29,8 +29,8 @@ public final class Compare implements Callable<Integer> {
             names = "--peers",
             split = ",",
             defaultValue =
-                    "rmqtt,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
-                            + "rmqtt-small,rmqtt-tls,mosquitto-tls,hivemq-tls",
+                    "rmqtt,rmqtt-small,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
+                            + "rmqtt-tls,mosquitto-tls,hivemq-tls",
             description = "Brokers: ${DEFAULT-VALUE}; and rmqtt-equipped, with access rules and a bridge")
     private List<String> peers;
 

@@ -16,6 +16,8 @@ final class TlsWorkloads {
 
     /** Connections with each kind of certificate, with full handshakes and resumed sessions. */
     static Map<String, Double> handshakes(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
+        // its TLS listeners may open after the plain one
+        broker.settle();
         Map<String, Double> figures = new LinkedHashMap<>();
         for (TlsFiles.Kind kind : TlsFiles.Kind.values()) {
             HandshakeLoad load = new HandshakeLoad(
@@ -33,6 +35,7 @@ final class TlsWorkloads {
 
     /** A hundred pairs at QoS 1. */
     static Map<String, Double> pairs(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
+        broker.settle();
         int port = TlsFiles.Kind.EC.port(broker.broker().port());
         LoadSettings settings = new LoadSettings(
                 LoadSettings.Shape.PAIRS, port, port, List.of(broker.pid()), 100, 1, 64, 16, 0, warmUp, seconds);
