@@ -45,7 +45,11 @@ final class RawGroup implements AutoCloseable {
             outputs.add(process.inputReader(StandardCharsets.UTF_8));
             inputs.add(process.outputWriter(StandardCharsets.UTF_8));
         }
-        while (leader < 0) {
+        for (int tries = 0; leader < 0; tries++) {
+            if (tries == 600) {
+                close();
+                throw new IOException("the Ratis processes have no leader after a minute");
+            }
             Thread.sleep(100);
             for (int i = 0; i < 3; i++) {
                 if (ask(i, "leads").equals("true")) {

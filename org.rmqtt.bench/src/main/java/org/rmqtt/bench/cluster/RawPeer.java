@@ -3,6 +3,8 @@ package org.rmqtt.bench.cluster;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -140,6 +142,9 @@ final class RawPeer {
 
     /** Runs until its input ends. */
     public static void main(String[] args) throws IOException {
+        PrintStream answers = System.out;
+        // Ratis logs to the standard output
+        System.setOut(new PrintStream(OutputStream.nullOutputStream()));
         List<Integer> ports = new ArrayList<>();
         for (int i = 2; i < args.length; i++) {
             ports.add(Integer.parseInt(args[i]));
@@ -148,7 +153,7 @@ final class RawPeer {
         try (BufferedReader in = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))) {
             for (String line = in.readLine(); line != null; line = in.readLine()) {
                 String[] words = line.split(" ");
-                System.out.println(
+                answers.println(
                         words[0].equals("leads")
                                 ? Boolean.toString(peer.leads())
                                 : peer.commit(Integer.parseInt(words[1]), Integer.parseInt(words[2])));
