@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.RawClient;
 
@@ -44,6 +46,34 @@ class ServerIT {
             RawClient.connect3(broker.port(), "c", true).disconnect();
             assertThat(broker.output()).doesNotContain("WARNING").doesNotContain("ERROR");
             assertThat(broker.terminate()).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "small, -Dx=y, Serial",
+        "large, -Dx=y, Parallel",
+        "large, -XX:+UseG1GC, G1",
+        "small, -XX:+UseParallelGC, Parallel"
+    })
+    void theScriptChoosesACollectorUnlessOneIsNamed(String machine, String option, String collector) throws Exception {
+        try (BrokerProcess version = withArchive()
+                .environment("RMQTT_MACHINE", machine)
+                .environment("RMQTT_JAVA_OPTS", "-Xlog:gc " + option)
+                .arguments("--version")
+                .launch()) {
+            version.awaitLine(line -> line.endsWith("Using " + collector));
+            assertThat(version.awaitExit()).isZero();
+        }
+    }
+
+    @Test
+    void theScriptStartsItWithAnAgent() throws Exception {
+        try (BrokerProcess broker = withArchive()
+                .environment(
+                        "RMQTT_JAVA_OPTS", "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0")
+                .start()) {
+            RawClient.connect3(broker.port(), "c", true).disconnect();
         }
     }
 
