@@ -124,6 +124,7 @@ public final class Catalog {
             Key.of("key", TEXT),
             Key.of("key_password", TEXT),
             Key.of("client_ca_certs", TEXT),
+            Key.of("ticket_secret_file", TEXT),
             Key.of("cross_certificate", BOOL),
             Key.of("cert_cn_as_username", BOOL),
             Key.of("cert_subject_dn_as_username", BOOL),

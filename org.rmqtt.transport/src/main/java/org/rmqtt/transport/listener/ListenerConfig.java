@@ -177,6 +177,14 @@ import org.rmqtt.api.config.Takes;
     @Takes(change = NEW)
     String client__ca__certs() default "";
 
+    /** Path of a secret with which all nodes resume each other's TLS sessions; empty for none. */
+    @AttributeDefinition(
+            name = "ticket_secret_file",
+            description = "Path of a secret with which all nodes resume each other's TLS sessions; empty for none.",
+            required = false)
+    @Takes(change = NEW)
+    String ticket__secret__file() default "";
+
     /** Whether a client must show a certificate. */
     @AttributeDefinition(name = "cross_certificate", description = "Whether a client must show a certificate.")
     @Takes(change = NEW)

@@ -107,7 +107,8 @@ final class ListenerSettingsParser {
                 config.key__password(),
                 config.client__ca__certs().isBlank() ? null : Path.of(config.client__ca__certs()),
                 config.cross__certificate(),
-                config.collect__cert__info());
+                config.collect__cert__info(),
+                config.ticket__secret__file().isBlank() ? null : Path.of(config.ticket__secret__file()));
     }
 
     private Path file(String key, String file) {

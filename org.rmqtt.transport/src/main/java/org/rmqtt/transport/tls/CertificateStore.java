@@ -111,7 +111,9 @@ public final class CertificateStore implements AutoCloseable {
 
     private List<String> fingerprint() {
         List<String> files = new ArrayList<>(3);
-        for (Path file : new Path[] {settings.certificate(), settings.key(), settings.clientAuthorities()}) {
+        for (Path file : new Path[] {
+            settings.certificate(), settings.key(), settings.clientAuthorities(), settings.ticketSecret()
+        }) {
             if (file != null) {
                 files.add(fingerprint(file));
             }

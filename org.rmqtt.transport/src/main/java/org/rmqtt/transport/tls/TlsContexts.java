@@ -39,6 +39,7 @@ final class TlsContexts {
                         .map(X509Certificate::getPublicKey)
                         .map(PublicKey::getAlgorithm)
                         .allMatch(OF_BORINGSSL::contains);
+        SslContext context;
         try {
             SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain())
                     .sslProvider(boring ? SslProvider.OPENSSL : SslProvider.JDK)
@@ -46,12 +47,16 @@ final class TlsContexts {
             if (settings.requireClient()) {
                 builder.clientAuth(ClientAuth.REQUIRE).trustManager(trusted);
             }
-            return builder.build();
+            context = builder.build();
         } catch (SSLException | IllegalArgumentException e) {
             throw new IllegalArgumentException(
                     "the certificate " + settings.certificate() + " and the key " + settings.key() + " cannot be used: "
                             + e.getMessage(),
                     e);
         }
+        if (settings.ticketSecret() != null) {
+            SessionTickets.share(context, settings.ticketSecret(), trusted);
+        }
+        return context;
     }
 }

@@ -14,6 +14,7 @@ import org.rmqtt.api.tls.KeyMaterial;
  * @param clientAuthorities who may issue clients' certificates; null for those of the own chain
  * @param requireClient whether a client must show a certificate
  * @param collectDetails whether details of clients' certificates are kept
+ * @param ticketSecret what the keys of session tickets stem from; null for keys of this listener alone
  */
 public record TlsSettings(
         Path certificate,
@@ -21,7 +22,8 @@ public record TlsSettings(
         String keyPassword,
         Path clientAuthorities,
         boolean requireClient,
-        boolean collectDetails) {
+        boolean collectDetails,
+        Path ticketSecret) {
     /** Reads who may issue the certificates of clients; nobody if they need none. */
     public List<X509Certificate> trusted(KeyMaterial own) {
         if (!requireClient) {
@@ -34,6 +36,6 @@ public record TlsSettings(
     @Override
     public String toString() {
         return "TlsSettings[" + certificate + ", " + key + ", " + clientAuthorities + ", " + requireClient + ", "
-                + collectDetails + "]";
+                + collectDetails + ", " + ticketSecret + "]";
     }
 }

@@ -1,0 +1,82 @@
+package org.rmqtt.transport.tls;
+
+import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslSessionTicketKey;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Lets all listeners that have the same secret resume each other's TLS sessions, on any node and after a restart. Stateless. */
+final class SessionTickets {
+    private static final Logger LOG = LoggerFactory.getLogger(SessionTickets.class);
+    private static final String HMAC = "HmacSHA384";
+    private static final int LEAST_BYTES = 32;
+    private static final int MOST_BYTES = 4096;
+
+    /** Of each of the three parts of a key. */
+    private static final int PART = 16;
+
+    private SessionTickets() {}
+
+    /**
+     * Gives a context the key that stems from the secret in a file.
+     *
+     * @param trusted who may issue the certificates of clients; none if they need none
+     * @throws IllegalArgumentException if the file cannot be used; the message names it
+     */
+    static void share(SslContext context, Path file, List<X509Certificate> trusted) {
+        byte[] secret = read(file);
+        if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
+            LOG.warn(
+                    "{} is not used: the TLS of the JDK, which serves this listener, keeps its tickets to itself",
+                    file);
+            return;
+        }
+        byte[] key = derive(secret, trusted);
+        sessions.setTicketKeys(new OpenSslSessionTicketKey(
+                Arrays.copyOfRange(key, 0, PART),
+                Arrays.copyOfRange(key, PART, 2 * PART),
+                Arrays.copyOfRange(key, 2 * PART, 3 * PART)));
+    }
+
+    /** A resumed session is not checked again, so a ticket must count only where the same authorities are trusted. */
+    private static byte[] derive(byte[] secret, List<X509Certificate> trusted) {
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(new SecretKeySpec(secret, HMAC));
+            for (X509Certificate authority : trusted) {
+                mac.update(authority.getEncoded());
+            }
+            return mac.doFinal();
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("no key for TLS tickets can be made: " + e.getMessage(), e);
+        }
+    }
+
+    /** Without blanks and line ends around it, which editors change. */
+    private static byte[] read(Path file) {
+        byte[] bytes;
+        try (InputStream in = Files.newInputStream(file)) {
+            bytes = in.readNBytes(MOST_BYTES + 1);
+        } catch (IOException e) {
+            throw new IllegalArgumentException("the ticket_secret_file " + file + " cannot be read: " + e, e);
+        }
+        byte[] secret = new String(bytes, StandardCharsets.ISO_8859_1).strip().getBytes(StandardCharsets.ISO_8859_1);
+        if (secret.length < LEAST_BYTES || bytes.length > MOST_BYTES) {
+            throw new IllegalArgumentException("the ticket_secret_file " + file + " must have " + LEAST_BYTES + " to "
+                    + MOST_BYTES + " bytes; openssl rand -hex 32 makes one");
+        }
+        return secret;
+    }
+}
