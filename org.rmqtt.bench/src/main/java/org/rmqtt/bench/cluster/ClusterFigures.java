@@ -83,7 +83,8 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(
             names = "--keys",
             defaultValue = "",
-            description = "suback, counts, cross, failover, reconnect, rolling: lines for the plug-in's file")
+            description =
+                    "suback, subscribe, counts, cross, failover, reconnect, rolling: lines for the plug-in's file")
     private String keys;
 
     /** Runs the parts. */
@@ -155,7 +156,8 @@ public final class ClusterFigures implements Callable<Integer> {
                         jar,
                         "2g",
                         loops,
-                        "raft.proposal_batch_size = %d%ntask_exec_queue_workers = %d".formatted(batch, workers))) {
+                        "raft.proposal_batch_size = %d%ntask_exec_queue_workers = %d%n%s"
+                                .formatted(batch, workers, keys))) {
             for (int i = -settle; i < repetitions; i++) {
                 double one = load.perCpuSecond("alone", alone.ports(), alone.pids());
                 Map<String, Long> before = cluster.nodes().get(0).figures();

@@ -57,7 +57,7 @@ public final class Compare implements Callable<Integer> {
 
     @Option(
             names = "--quick",
-            description = "The main loads in five minutes, with access rules and a bridge, beside the recorded figures")
+            description = "The main loads in six minutes, with access rules and a bridge, beside the recorded figures")
     private boolean isQuick;
 
     private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
