@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -16,6 +17,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Several times as many messages wait for absent clients as the heap has room for. */
+@Tag("long")
 class MoreThanMemoryIT {
     private static final int MESSAGES = 6000;
     private static final String PADDING = "-".repeat(10_000);

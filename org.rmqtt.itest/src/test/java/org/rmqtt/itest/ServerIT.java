@@ -68,6 +68,7 @@ class ServerIT {
     }
 
     @Test
+    @Tag("long")
     void theScriptStartsItWithAnAgent() throws Exception {
         try (BrokerProcess broker = withArchive()
                 .environment(
@@ -141,6 +142,7 @@ class ServerIT {
     }
 
     @Test
+    @Tag("long")
     void aDataFolderHasOneNodeAfterTheOther() throws Exception {
         try (BrokerProcess first = BrokerProcess.in(directory).start();
                 // with the same addresses, since the first one reads the file too

@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
@@ -223,6 +224,7 @@ class BridgesIT {
 
     @Test
     @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
+    @Tag("long")
     void anOperatorPausesDropsTestsAndResumesInTheDashboard() throws Exception {
         near.set(
                 OUT,

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.rmqtt.itest.fixture.Client;
 
 /** Bridges to mosquitto, which keeps its sessions only if it ends in order. */
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquittoBroker")
+@Tag("long")
 class ToMosquittoIT extends MqttOutages {
     private final int securePort = BrokerProcess.freePort();
 

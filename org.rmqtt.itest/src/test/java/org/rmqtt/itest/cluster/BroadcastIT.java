@@ -12,6 +12,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 
 /** Two processes as a broadcast cluster, from RMQTT's keys to a Raft cluster on the same ports. */
+@Tag("long")
 class BroadcastIT {
     private static final String NAME = "rmqtt-cluster-broadcast";
 
@@ -81,7 +82,6 @@ class BroadcastIT {
     }
 
     @Test
-    @Tag("long")
     void clientsStayAndMissNothingWhileThePluginChangesStopsAndGivesWayToRaft() throws Exception {
         try (BrokerProcess one = start(1);
                 BrokerProcess two = start(2);

@@ -27,6 +27,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The HTTP API of three nodes: what it says of all of them, and what is left when one stands still. */
+@Tag("long")
 class HttpApiClusterIT {
     private static final String STARTUPS = "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]";
 
@@ -259,7 +260,6 @@ class HttpApiClusterIT {
     }
 
     @Test
-    @Tag("long")
     void theClusterGrowsAndShrinksByTheApi(@TempDir Path others) throws Exception {
         try (ClusterNodes nodes =
                 new ClusterNodes(others, 3).listed(2).brokerKey("plugins.default_startups", STARTUPS)) {

@@ -21,6 +21,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** Nodes that form, join, leave and lead a cluster. One cluster goes through all of it, in the order of the tests. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+@Tag("long")
 class MembershipIT {
     private static final Pattern CLUSTER = Pattern.compile("belongs to cluster (\\S+)");
     private static final Pattern LEADER = Pattern.compile("leader is node (\\d+)");
@@ -126,7 +127,6 @@ class MembershipIT {
 
     @Test
     @Order(4)
-    @Tag("long")
     void aNodeWithAnEmptiedDiskJoinsAnew() throws Exception {
         String cluster = clusterOf(1);
         try (Client subscriber = Client.durable("lasting", nodes.port(1))) {
@@ -146,7 +146,6 @@ class MembershipIT {
 
     @Test
     @Order(5)
-    @Tag("long")
     void theLeaderIsKilledAndConnectsAndSubscribesWorkAgain() throws Exception {
         int leader = leader();
         nodes.kill(leader);
@@ -164,7 +163,6 @@ class MembershipIT {
 
     @Test
     @Order(6)
-    @Tag("long")
     void aRemovedNodeSaysSoAndJoinsWhenItIsListedAgain() throws Exception {
         nodes.listed(4);
         nodes.launch(4);

@@ -28,6 +28,7 @@ import org.rmqtt.itest.fixture.CollectorServer.Export;
 import org.rmqtt.itest.fixture.Tools;
 
 /** The plug-in rmqtt-opentelemetry, told to a collector that reads with OTLP's own classes. */
+@Tag("long")
 class OpenTelemetryIT {
     private static final String NAME = "rmqtt-opentelemetry";
     private static final int CYCLES = Integer.getInteger("rmqtt.cycles", 5);
@@ -174,7 +175,6 @@ class OpenTelemetryIT {
     }
 
     @Test
-    @Tag("long")
     void aCollectorThatIsAwayIsSaidOnceAndSoIsItsReturn() throws Exception {
         String away = "does not take figures";
         collector.answer(503);
@@ -220,7 +220,6 @@ class OpenTelemetryIT {
     }
 
     @Test
-    @Tag("long")
     void wrongSettingsChangeNothingAndRightOnesActAtOnce() throws Exception {
         broker = BrokerProcess.in(directory).plugin(NAME, toml("")).start();
         Path text = Files.writeString(directory.resolve("text.pem"), "no certificate");

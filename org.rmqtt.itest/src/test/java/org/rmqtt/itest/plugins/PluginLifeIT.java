@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -16,6 +17,7 @@ import org.rmqtt.itest.fixture.HookServer;
 import org.rmqtt.itest.fixture.Tools;
 
 /** The plug-ins for operators start and stop in a running broker: clients stay, and nothing is left behind. */
+@Tag("long")
 class PluginLifeIT {
     private static final int CYCLES = Integer.getInteger("rmqtt.cycles", 5);
     private static final String ALL = "[\"rmqtt-http-api\", \"rmqtt-web-hook\", \"rmqtt-sys-topic\"]";

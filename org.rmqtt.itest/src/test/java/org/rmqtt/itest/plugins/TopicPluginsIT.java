@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -80,6 +81,7 @@ class TopicPluginsIT {
     }
 
     @Test
+    @Tag("long")
     void subscribersGetTheTopicsThatTheyHaveAskedForAlsoAfterACrash() throws Exception {
         BrokerProcess.Builder setup =
                 BrokerProcess.in(directory).plugin(REWRITE, RULES).key("listener.tcp.external.max_subscriptions", "3");

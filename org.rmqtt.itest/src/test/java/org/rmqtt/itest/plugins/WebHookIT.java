@@ -18,6 +18,7 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -162,6 +163,7 @@ class WebHookIT {
     }
 
     @Test
+    @Tag("long")
     void whatFailsForNowIsTriedAgainAndKeepsTheOrderOfAClient() throws Exception {
         AtomicInteger failures = new AtomicInteger(3);
         server.answer(post -> failures.getAndDecrement() > 0 ? 503 : 200);
@@ -179,6 +181,7 @@ class WebHookIT {
     }
 
     @Test
+    @Tag("long")
     void aServerThatDoesNotAnswerHoldsNobodyUpAndTheBoundHolds() throws Exception {
         server.answer(post -> 0);
         start("urls = [\"" + server.url("/") + "\"]\nqueue_capacity = 10\nconcurrency_limit = 1\n"
@@ -195,6 +198,7 @@ class WebHookIT {
     }
 
     @Test
+    @Tag("long")
     void requestsAreSignedAndRulesHaveTheirOwnUrls() throws Exception {
         Path file = directory.resolve("hooks/events.log");
         start("urls = [\"" + file.toUri() + "\"]\nhmac_secret = \"secret\"\n"
