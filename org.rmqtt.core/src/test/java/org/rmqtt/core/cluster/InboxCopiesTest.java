@@ -127,8 +127,11 @@ class InboxCopiesTest {
         nodes.route("1");
         nodes.net().cut(2, 3);
         nodes.before(command -> command instanceof Command.Claim ? keptBy3("c0") : null);
+        // or the new primary may have named other copies before they are looked at
+        nodes.net().hold(2);
         nodes.apply(nodes.claim("c0", 2));
         assertThat(nodes.client("c0").inbox().copies()).containsExactly(3L);
+        nodes.net().goOn(2);
         nodes.route("2");
         nodes.awaitHeld("c0", 2, "1", "2");
     }
