@@ -18,6 +18,7 @@
 
     <!-- bnd: export, resolver and testing exist together only at 7.1.0 -->
     <bnd.version>7.1.0</bnd.version>
+    <!-- the launcher of 7.1.0 sets a security policy, which Java 24 and later refuse -->
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
     <test.timeout.seconds>1200</test.timeout.seconds>
@@ -233,6 +234,13 @@
           <groupId>biz.aQute.bnd</groupId>
           <artifactId>bnd-testing-maven-plugin</artifactId>
           <version>${bnd.version}</version>
+          <dependencies>
+            <dependency>
+              <groupId>biz.aQute.bnd</groupId>
+              <artifactId>biz.aQute.bnd.embedded-repo</artifactId>
+              <version>${bnd.embedded-repo.version}</version>
+            </dependency>
+          </dependencies>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
