@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -239,7 +240,7 @@ public final class DiskJournal implements Journal, Closeable {
             measure();
             takeCare(1);
             return true;
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             String reason = folder.where("") + " cannot be written: " + e.getMessage();
             if (!reason.equals(failure)) {
                 LOG.error("{}; it is tried again every second, and publishers wait", reason);
@@ -252,8 +253,12 @@ public final class DiskJournal implements Journal, Closeable {
     // ---- room
 
     private void takeCare(int seconds) {
-        if (!care.isShutdown() && isCareDue.compareAndSet(false, true)) {
-            care.schedule(this::care, seconds, TimeUnit.SECONDS);
+        if (isCareDue.compareAndSet(false, true)) {
+            try {
+                care.schedule(this::care, seconds, TimeUnit.SECONDS);
+            } catch (RejectedExecutionException closing) {
+                // nothing is tidied up any more, but the last groups are still to be written
+            }
         }
     }
 

@@ -91,7 +91,7 @@ final class GroupCommit {
         if (group.hasChanges()) {
             try {
                 store.write(group, segmentBytes);
-            } catch (IOException e) {
+            } catch (IOException | RuntimeException e) {
                 synchronized (this) {
                     released += group.add(waiting);
                     waiting = group;

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -86,6 +87,45 @@ class DiskJournalTest extends JournalContract {
             goOn.countDown();
             kept.orTimeout(1, TimeUnit.MINUTES).join();
         }
+    }
+
+    @Test
+    void writesTheRestAfterAFaultThatNobodyHasForeseen() throws IOException {
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        Folder failsOnce = new HastyFolder(new DiskFolder(folder), () -> {
+            if (!hasFailed.getAndSet(true)) {
+                throw new IllegalStateException("a fault that the test has made");
+            }
+        });
+        try (DiskJournal journal = new DiskJournal(() -> failsOnce, WAITING_BYTES, 0)) {
+            journal.recover((number, record) -> {});
+            journal.append(() -> "first".getBytes(UTF_8));
+            awaitKept(journal);
+            journal.append(() -> "second".getBytes(UTF_8));
+        }
+        assertThat(hasFailed).isTrue();
+        assertThat(records(folder)).containsExactly("first", "second");
+    }
+
+    @Test
+    void writesWhatCameLastThoughItIsClosedInTheMiddleOfAGroup() throws IOException {
+        Thread closer = Thread.currentThread();
+        try (DiskJournal journal = begin(folder)) {
+            journal.recover((number, record) -> {});
+            AtomicBoolean isTold = new AtomicBoolean();
+            journal.append(() -> "first".getBytes(UTF_8));
+            journal.whenKept(() -> {
+                isTold.set(true);
+                while (closer.getState() != Thread.State.TIMED_WAITING) {
+                    Thread.onSpinWait();
+                }
+            });
+            while (!isTold.get()) {
+                Thread.onSpinWait();
+            }
+            journal.append(() -> "second".getBytes(UTF_8));
+        }
+        assertThat(records(folder)).containsExactly("first", "second");
     }
 
     private static void backUp(DiskJournal journal, Path target) throws Exception {
