@@ -13,6 +13,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.osgi.framework.BundleContext;
@@ -196,7 +197,11 @@ public final class BroadcastComponent implements Readiness {
         if (plugin.plugin().equals(RAFT) && !thread.isShutdown()) {
             LOG.info("{} stands back while {} runs", Broadcast.PLUGIN, RAFT);
             standsBack = true;
-            thread.execute(this::apply);
+            try {
+                thread.execute(this::apply);
+            } catch (RejectedExecutionException stopped) {
+                // it has given up its port already
+            }
         }
     }
 

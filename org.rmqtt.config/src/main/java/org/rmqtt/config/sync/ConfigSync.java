@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -228,8 +229,12 @@ public final class ConfigSync implements ConfigurationListener {
 
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (event.getPid().startsWith("org.rmqtt.") && !thread.isShutdown()) {
-            thread.execute(() -> changed(event));
+        if (event.getPid().startsWith("org.rmqtt.")) {
+            try {
+                thread.execute(() -> changed(event));
+            } catch (RejectedExecutionException stopped) {
+                // the next start reads the files
+            }
         }
     }
 

@@ -43,6 +43,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     private final Inventory inventory = new Inventory(this::highestStamp);
     private final Map<Long, PeerNode.Known> known = new ConcurrentHashMap<>();
     private final AtomicLong logs = new AtomicLong();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile Mesh mesh;
     private volatile boolean hasBegun;
     private volatile boolean isUsed;
@@ -100,9 +101,9 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     }
 
     private void onThread(Runnable step) {
-        if (!host.thread().isShutdown()) {
-            CompletableFuture.runAsync(step, host.thread()).join();
-        }
+        // a thread that has ended takes steps and never does them
+        CompletableFuture.anyOf(CompletableFuture.runAsync(step, host.thread()), closed)
+                .join();
     }
 
     @Override
@@ -291,5 +292,6 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     @Override
     public void close() {
         host.thread().shutdownNow();
+        closed.complete(null);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -258,8 +259,12 @@ public final class HttpApi implements ConfigurationListener {
     /** The address of the HTTP server may have become one that asks for a token, or none that does. */
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (HTTP_PID.equals(event.getPid()) && !executor.isShutdown()) {
-            executor.execute(this::openOrClose);
+        if (HTTP_PID.equals(event.getPid())) {
+            try {
+                executor.execute(this::openOrClose);
+            } catch (RejectedExecutionException stopped) {
+                // it is closed for good
+            }
         }
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -204,11 +205,15 @@ public final class PluginStarter {
     /** What a plug-in lacked that could not start may have come. */
     private void bundleChanged(BundleEvent event) {
         boolean came = (event.getType() & (BundleEvent.INSTALLED | BundleEvent.UPDATED)) != 0;
-        if (came && !later.isShutdown() && startsAgain.compareAndSet(false, true)) {
-            later.execute(() -> {
-                startsAgain.set(false);
-                plugins.startAgain().forEach(this::lookAfter);
-            });
+        if (came && startsAgain.compareAndSet(false, true)) {
+            try {
+                later.execute(() -> {
+                    startsAgain.set(false);
+                    plugins.startAgain().forEach(this::lookAfter);
+                });
+            } catch (RejectedExecutionException stopped) {
+                // no plug-in is started any more
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -152,17 +153,20 @@ public final class InboxMover implements StateObserver, Inboxes {
     }
 
     private void lookIn(long millis) {
-        if (!thread.isShutdown() && looksSoon.compareAndSet(false, true)) {
-            thread.schedule(
-                    () -> {
-                        looksSoon.set(false);
-                        look();
-                        if (keeper.hasMore()) {
-                            lookIn(AGAIN_MILLIS);
-                        }
-                    },
-                    millis,
-                    TimeUnit.MILLISECONDS);
+        if (looksSoon.compareAndSet(false, true)) {
+            try {
+                thread.schedule(this::lookAsAsked, millis, TimeUnit.MILLISECONDS);
+            } catch (RejectedExecutionException stopped) {
+                // the broker is ending
+            }
+        }
+    }
+
+    private void lookAsAsked() {
+        looksSoon.set(false);
+        look();
+        if (keeper.hasMore()) {
+            lookIn(AGAIN_MILLIS);
         }
     }
 
