@@ -6,9 +6,8 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.loop.ManualLoop;
 
 class AppliedReportsTest {
     private static final long HOUR = 3_600_000;
@@ -16,34 +15,7 @@ class AppliedReportsTest {
     private final Set<Long> silent = new HashSet<>();
     private final AppliedReports reports = new AppliedReports(silent::contains);
     private final List<String> told = new ArrayList<>();
-    private final List<Runnable> timers = new ArrayList<>();
-
-    private final SessionLoop loop = new SessionLoop() {
-        @Override
-        public int index() {
-            return 0;
-        }
-
-        @Override
-        public boolean isInside() {
-            return true;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void schedule(Runnable task, long delay, TimeUnit unit) {
-            timers.add(task);
-        }
-
-        @Override
-        public <T> T unwrap(Class<T> type) {
-            return type.cast(this);
-        }
-    };
+    private final ManualLoop loop = new ManualLoop();
 
     private void await(long index, long millis) {
         reports.whenAll(List.of(2L, 3L), index, loop, () -> told.add("at " + index), millis, () -> told.add("late"));
@@ -79,9 +51,9 @@ class AppliedReportsTest {
         await(5, 0);
         await(6, 0);
         await(7, HOUR);
-        assertThat(timers).hasSize(1);
-        timers.remove(0).run();
+        assertThat(loop.timers()).isOne();
+        loop.reach(Long.MAX_VALUE);
         assertThat(told).containsExactly("late", "at 5", "late", "at 6");
-        assertThat(timers).hasSize(1);
+        assertThat(loop.timers()).isOne();
     }
 }

@@ -2,15 +2,13 @@ package org.rmqtt.core.cluster.handover;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.cluster.TestNode;
+import org.rmqtt.core.loop.ManualLoop;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -20,48 +18,8 @@ class DepartingSessionTest {
     private static final long LIMIT = 1000;
 
     private final TestNode node = new TestNode(1);
-    private final Clock loop = new Clock();
+    private final ManualLoop loop = new ManualLoop();
     private DepartingSession departing;
-
-    private record Timer(long atMillis, Runnable task) {}
-
-    /** A loop that runs everything at once, and what is to be later when its time has come. */
-    private static final class Clock implements SessionLoop {
-        private final List<Timer> timers = new ArrayList<>();
-
-        void reach(long millis) {
-            for (Timer due :
-                    timers.stream().filter(timer -> timer.atMillis() <= millis).toList()) {
-                timers.remove(due);
-                due.task().run();
-            }
-        }
-
-        @Override
-        public int index() {
-            return 0;
-        }
-
-        @Override
-        public boolean isInside() {
-            return true;
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public void schedule(Runnable task, long delay, TimeUnit unit) {
-            timers.add(new Timer(unit.toMillis(delay), task));
-        }
-
-        @Override
-        public <T> T unwrap(Class<T> type) {
-            throw new ClassCastException(type.getName());
-        }
-    }
 
     @BeforeEach
     void begin() {

@@ -1,0 +1,52 @@
+package org.rmqtt.core.loop;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.SessionLoop;
+
+/** A loop on the thread of a test: it runs tasks at once, and timers when the test says that their time has come. */
+public final class ManualLoop implements SessionLoop {
+    private record Timer(long delayMillis, Runnable task) {}
+
+    private final List<Timer> timers = new ArrayList<>();
+
+    /** Runs the timers that there are now with no longer a delay than this. */
+    public void reach(long millis) {
+        for (Timer due :
+                timers.stream().filter(timer -> timer.delayMillis() <= millis).toList()) {
+            timers.remove(due);
+            due.task().run();
+        }
+    }
+
+    /** How many timers have not run. */
+    public int timers() {
+        return timers.size();
+    }
+
+    @Override
+    public int index() {
+        return 0;
+    }
+
+    @Override
+    public boolean isInside() {
+        return true;
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        task.run();
+    }
+
+    @Override
+    public void schedule(Runnable task, long delay, TimeUnit unit) {
+        timers.add(new Timer(unit.toMillis(delay), task));
+    }
+
+    @Override
+    public <T> T unwrap(Class<T> type) {
+        return type.cast(this);
+    }
+}
