@@ -16,12 +16,15 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
 
-/** What a list of rules says. Those about one user or client id cost the others nothing. Immutable. */
+/** What a list of rules says. Those about other users, client ids or topics cost a request nothing. Immutable. */
 final class RuleBook {
     private static final AuthDecision NO_RULE =
             new AuthDecision.Deny(ReasonCode.NOT_AUTHORIZED, "no rule of rmqtt-acl lets it connect");
 
+    private static final Comparator<Entry> IN_ORDER = Comparator.comparingInt(Entry::number);
+
     private final List<Entry> general = new ArrayList<>();
+    private final Beginnings<Entry> generalByTopic = new Beginnings<>();
     private final Map<String, List<Entry>> byUser = new HashMap<>();
     private final Map<String, List<Entry>> byClientId = new HashMap<>();
     private final Verdict.Known otherwise;
@@ -57,6 +60,11 @@ final class RuleBook {
             byUser.computeIfAbsent(who.user(), any -> new ArrayList<>()).add(entry);
         } else {
             general.add(entry);
+            if (rule.topics() == null) {
+                generalByTopic.add("", entry);
+            } else {
+                rule.topics().forEach(topic -> generalByTopic.add(topic.beginning(), entry));
+            }
         }
     }
 
@@ -70,7 +78,16 @@ final class RuleBook {
         List<Entry> all = new ArrayList<>(general);
         all.addAll(ofUser);
         all.addAll(ofId);
-        all.sort(Comparator.comparingInt(Entry::number));
+        all.sort(IN_ORDER);
+        return all;
+    }
+
+    /** The rules that may be about a client and a topic, in their order; one may stand twice, which says nothing new. */
+    private List<Entry> candidates(ClientInfo client, String topic, boolean isFilter) {
+        List<Entry> all = new ArrayList<>(byUser.getOrDefault(client.username(), List.of()));
+        all.addAll(byClientId.getOrDefault(client.clientId(), List.of()));
+        generalByTopic.collect(Beginnings.of(topic), isFilter, all);
+        all.sort(IN_ORDER);
         return all;
     }
 
@@ -107,7 +124,7 @@ final class RuleBook {
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
         boolean isFilter = Topics.hasWildcard(topic);
         List<TopicRule> own = new ArrayList<>();
-        for (Entry entry : candidates(client)) {
+        for (Entry entry : candidates(client, topic, isFilter)) {
             Rule rule = entry.rule;
             if (!isAbout(rule, client, action)) {
                 continue;

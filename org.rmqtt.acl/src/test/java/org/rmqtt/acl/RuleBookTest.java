@@ -3,7 +3,10 @@ package org.rmqtt.acl;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -85,6 +88,43 @@ class RuleBookTest {
                         "rule 2 of rmqtt-acl",
                         "rule 3 of rmqtt-acl",
                         "no rule of rmqtt-acl allows it");
+    }
+
+    private static String filter(Random random, String... levels) {
+        String some = random.ints(1 + random.nextInt(3), 0, levels.length)
+                .mapToObj(level -> levels[level])
+                .collect(Collectors.joining("/"));
+        return some.isEmpty() ? "#" : random.nextInt(3) == 0 ? some + "/#" : some;
+    }
+
+    /** Those about one client id are all looked at, whatever the topic. */
+    @Test
+    void rulesThatAreFoundByTopicSayWhatAllOfThemSay() {
+        Random random = new Random(7);
+        for (int round = 0; round < 200; round++) {
+            List<String> rules = new ArrayList<>();
+            for (int i = 0; i < 8; i++) {
+                String[] levels = {"a", "ab", "b", "", "+", "$s", "%c", "a%c"};
+                rules.add("['%s', WHO, 'pubsub', ['%s', {eq = '%s'}]]"
+                        .formatted(
+                                random.nextBoolean() ? "allow" : "deny",
+                                filter(random, levels),
+                                filter(random, levels)));
+            }
+            String id = random.nextBoolean() ? "b" : "b/a";
+            RuleBook found = book(
+                    rules.stream().map(rule -> rule.replace("WHO", "'all'")).toArray(String[]::new));
+            RuleBook all = book(rules.stream()
+                    .map(rule -> rule.replace("WHO", "{clientid = '" + id + "'}"))
+                    .toArray(String[]::new));
+            ClientInfo client = client(id, "ada", "::2");
+            for (int i = 0; i < 100; i++) {
+                String wanted = filter(random, "a", "ab", "b", "", "+", "$s");
+                assertThat(found.authorize(client, Authorizer.Action.SUBSCRIBE, wanted))
+                        .as(() -> wanted + " of " + id + " by " + rules)
+                        .isEqualTo(all.authorize(client, Authorizer.Action.SUBSCRIBE, wanted));
+            }
+        }
     }
 
     @ParameterizedTest

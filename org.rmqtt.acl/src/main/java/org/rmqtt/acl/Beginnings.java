@@ -1,0 +1,62 @@
+package org.rmqtt.acl;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+
+/**
+ * Finds things by what their topics begin with. Two topics or filters can only meet if the fixed beginning of one is that of the other
+ * too, so a request is held against few rules of many. Not changed once it is read.
+ */
+final class Beginnings<T> {
+    private final NavigableMap<String, List<T>> things = new TreeMap<>();
+
+    void add(String beginning, T thing) {
+        things.computeIfAbsent(beginning, any -> new ArrayList<>()).add(thing);
+    }
+
+    /** What every topic name that a name or filter matches begins with; {@code a/#} matches {@code a}. */
+    static String of(String topic) {
+        for (int i = 0; i < topic.length(); i++) {
+            if (topic.charAt(i) == '+' || topic.charAt(i) == '#') {
+                return topic.substring(0, Math.max(0, i - 1));
+            }
+        }
+        return topic;
+    }
+
+    /**
+     * Adds those that a request may meet, in any order, and one with several beginnings maybe more than once.
+     *
+     * @param goesOn whether the request is a filter, whose topics may be longer than its beginning
+     */
+    void collect(String beginning, boolean goesOn, List<T> found) {
+        if (goesOn) {
+            for (Map.Entry<String, List<T>> longer = things.higherEntry(beginning);
+                    longer != null && longer.getKey().startsWith(beginning);
+                    longer = things.higherEntry(longer.getKey())) {
+                found.addAll(longer.getValue());
+            }
+        }
+        Map.Entry<String, List<T>> next = things.floorEntry(beginning);
+        while (next != null) {
+            String key = next.getKey();
+            if (beginning.startsWith(key)) {
+                found.addAll(next.getValue());
+                next = things.lowerEntry(key);
+            } else {
+                next = things.floorEntry(common(beginning, key));
+            }
+        }
+    }
+
+    private static String common(String one, String other) {
+        int length = 0;
+        while (length < one.length() && length < other.length() && one.charAt(length) == other.charAt(length)) {
+            length++;
+        }
+        return one.substring(0, length);
+    }
+}
