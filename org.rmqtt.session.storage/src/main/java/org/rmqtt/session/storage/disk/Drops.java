@@ -80,6 +80,9 @@ final class Drops {
      * moderate size, each of which can be read alone.
      */
     List<byte[]> encoded() {
+        if (isEmpty()) {
+            return List.of();
+        }
         List<byte[]> parts = new ArrayList<>();
         Encoder encoder = new Encoder(parts);
         forEach(encoder);

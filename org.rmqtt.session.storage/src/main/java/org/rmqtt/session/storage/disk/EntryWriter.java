@@ -3,12 +3,18 @@ package org.rmqtt.session.storage.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** Writes entries to a segment file, one behind the other. */
+/** Writes entries to a segment file, one behind the other. Amid many of them it lets other threads of its processor go first. */
 final class EntryWriter {
     private static final int BUFFER_BYTES = 256 * 1024;
 
     /** A longer body is written without being copied. */
     private static final int COPIED_BYTES = BUFFER_BYTES / 4;
+
+    /** Encoding and writing so much takes some 50 µs: no longer does a loop wait that is woken on the same processor. */
+    private static final int PIECE_BYTES = 12 * 1024;
+
+    /** On a machine that is full, entries that belong together give way no more once that has taken so long. */
+    private static final long MOST_GIVEN_NANOS = 1_000_000;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);
     private final EntrySums sums = new EntrySums();
@@ -21,12 +27,16 @@ final class EntryWriter {
     /** Where the buffer begins in the file. */
     private long flushed;
 
+    /** How long other threads have had the processor since {@link #begin}. */
+    private long givenNanos;
+
     /** Begins entries that belong together. */
     void begin(StoredFile target, Header itsHeader, long position) {
         file = target;
         header = itsHeader;
         start = position;
         flushed = position;
+        givenNanos = 0;
         buffer.clear();
         chain.reset();
         entries.clear();
@@ -48,11 +58,18 @@ final class EntryWriter {
         body.putLong(start).putLong(last).putInt(chain.value());
         add(EntrySums.END, 0, body.array(), body.capacity());
         flush();
+        if (flushed - start >= PIECE_BYTES && givenNanos < MOST_GIVEN_NANOS) {
+            giveWay();
+        }
         return flushed;
     }
 
     private void add(int kind, int relative, byte[] body, int length) throws IOException {
         int form = EntrySums.form(kind, length);
+        if (buffer.position() >= PIECE_BYTES && givenNanos < MOST_GIVEN_NANOS) {
+            flush();
+            giveWay();
+        }
         if (buffer.remaining() < EntrySums.HEAD_BYTES + Math.min(length, COPIED_BYTES)) {
             flush();
         }
@@ -68,6 +85,12 @@ final class EntryWriter {
             file.write(ByteBuffer.wrap(body, 0, length), flushed);
             flushed += length;
         }
+    }
+
+    private void giveWay() {
+        long before = System.nanoTime();
+        Thread.yield();
+        givenNanos += System.nanoTime() - before;
     }
 
     private void flush() throws IOException {

@@ -31,6 +31,11 @@ final class Segment {
     private long needed;
     private boolean hasChanged;
 
+    /** Between which numbers records were dropped since {@link #liveBytes} was found; none if the first is the higher one. */
+    private long droppedFrom = Long.MAX_VALUE;
+
+    private long droppedTo = -1;
+
     Segment(Header header, StoredFile file) {
         this.header = header;
         this.file = file;
@@ -66,6 +71,8 @@ final class Segment {
             return;
         }
         hasChanged = true;
+        droppedFrom = Math.min(droppedFrom, first);
+        droppedTo = Math.max(droppedTo, end - 1);
         if (first + 1 == end) {
             live.remove((int) first);
         } else {
@@ -145,7 +152,9 @@ final class Segment {
     /** What live records take in the file, about. */
     long liveBytes() {
         if (hasChanged) {
-            liveBytes = places.bytes(live, length);
+            liveBytes = places.bytes(live, droppedFrom, droppedTo, length);
+            droppedFrom = Long.MAX_VALUE;
+            droppedTo = -1;
             hasChanged = false;
         }
         return liveBytes;

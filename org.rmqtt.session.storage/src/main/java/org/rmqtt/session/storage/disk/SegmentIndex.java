@@ -13,26 +13,31 @@ final class SegmentIndex {
 
     private int[] numbers = new int[LEAST_ROOM];
     private int[] counts = new int[LEAST_ROOM];
+    private int[] lives = new int[LEAST_ROOM];
     private long[] positions = new long[LEAST_ROOM];
     private int blocks;
 
     /** Whether the last block is one large record, so that its bytes are known. */
     private boolean isFull;
 
+    /** Adds a record that is live. */
     void add(int number, long position, int bytes) {
         boolean isLarge = bytes >= BLOCK_BYTES;
         if (blocks > 0 && !isFull && !isLarge && position - positions[blocks - 1] < BLOCK_BYTES) {
             counts[blocks - 1]++;
+            lives[blocks - 1]++;
             return;
         }
         if (blocks == numbers.length) {
             int room = blocks + blocks / 2;
             numbers = Arrays.copyOf(numbers, room);
             counts = Arrays.copyOf(counts, room);
+            lives = Arrays.copyOf(lives, room);
             positions = Arrays.copyOf(positions, room);
         }
         numbers[blocks] = number;
         counts[blocks] = 1;
+        lives[blocks] = 1;
         positions[blocks++] = position;
         isFull = isLarge;
     }
@@ -62,16 +67,23 @@ final class SegmentIndex {
         return block + 1 < blocks ? positions[block + 1] : length;
     }
 
-    /** How many bytes of a segment of this length belong to records that are live. */
-    long bytes(RoaringBitmap live, long length) {
+    /**
+     * How many bytes of a segment of this length belong to records that are live. The thread that writes waits meanwhile, so records are
+     * counted only where some may have been dropped since the last call.
+     *
+     * @param droppedFrom the lowest number of those, and {@code droppedTo} the highest; none if that is lower
+     */
+    long bytes(RoaringBitmap live, long droppedFrom, long droppedTo, long length) {
+        if (droppedFrom <= droppedTo) {
+            int last = block((int) droppedTo);
+            for (int block = Math.max(0, block((int) droppedFrom)); block <= last; block++) {
+                long to = block + 1 < blocks ? Integer.toUnsignedLong(numbers[block + 1]) : 1L << Integer.SIZE;
+                lives[block] = (int) live.rangeCardinality(Integer.toUnsignedLong(numbers[block]), to);
+            }
+        }
         long sum = 0;
         for (int block = 0; block < blocks; block++) {
-            long from = Integer.toUnsignedLong(numbers[block]);
-            long to = block + 1 < blocks ? Integer.toUnsignedLong(numbers[block + 1]) : 1L << Integer.SIZE;
-            long some = live.rangeCardinality(from, to);
-            if (some > 0) {
-                sum += (end(block, length) - positions[block]) * some / counts[block];
-            }
+            sum += (end(block, length) - positions[block]) * lives[block] / counts[block];
         }
         return sum;
     }
