@@ -23,7 +23,11 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
     static final int CONDITIONAL = 8;
 
     private final LoopJournal loop;
-    private final KeptMessage message;
+    private final Message content;
+
+    /** Null once nobody waits for a message that is in this record alone: one object fewer for the collector to copy. */
+    private KeptMessage message;
+
     private final long session;
     private final int flags;
     private final int[] subscriptionIds;
@@ -62,6 +66,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
             long order) {
         this.order = order;
         this.loop = loop;
+        this.content = message.message();
         this.message = message;
         this.session = session;
         this.flags = qos.value() | (retain ? RETAIN : 0);
@@ -112,7 +117,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
 
     @Override
     public Message message() {
-        return message.message();
+        return content;
     }
 
     @Override
@@ -137,7 +142,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
 
     @Override
     public KeptMessage tracked() {
-        return message;
+        return message == null ? KeptMessage.there(content, loop) : message;
     }
 
     @Override
@@ -155,13 +160,17 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
         if ((flags & 3) != QoS.EXACTLY_ONCE.value()) {
             return true;
         }
-        if (!message.countsInWhole()) {
+        if (!countsInWhole()) {
             whenCounted = isCounted ? null : otherwise;
             return isCounted;
         }
         boolean isComplete = isAwaited ? message.isComplete() : message.isComplete(loop, otherwise);
         isAwaited = true;
         return isComplete;
+    }
+
+    private boolean countsInWhole() {
+        return message != null && message.countsInWhole();
     }
 
     @Override
@@ -178,7 +187,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
         boolean countsInWhole = message.countsInWhole();
         isConditional = countsInWhole && !message.isCounted();
         usesMessage = countsInWhole || !message.isForOne();
-        messageNumber = usesMessage ? message.stored().use(current, message.message()) : 0;
+        messageNumber = usesMessage ? message.stored().use(current, content) : 0;
         journal = current;
         number = current.append(this);
         if (countsInWhole) {
@@ -197,6 +206,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
         if (!isCounted) {
             isCounted = true;
             message.done(loop);
+            message = number == 0 || usesMessage || message.countsInWhole() ? message : null;
         }
         Runnable waiting = whenCounted;
         whenCounted = null;
@@ -231,13 +241,13 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
      * @param isNext whether it is older than what is there, and not newer
      */
     boolean moveTo(StoredShelf shelf, boolean isNext) {
-        boolean isSure = message.countsInWhole() ? message.isComplete() : isCounted;
+        boolean isSure = countsInWhole() ? message.isComplete() : isCounted;
         if (isOver || !isSure || number == 0 || journal != loop.node().keeper()) {
             return false;
         }
         StoredMessage stored = usesMessage ? message.stored() : null;
         if (stored != null) {
-            stored.remember(message.message());
+            stored.remember(content);
         }
         if (isNext) {
             shelf.addFirst(number, stored, share != null);
@@ -269,7 +279,7 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
 
     @Override
     public int weight() {
-        return messageNumber == 0 ? Weight.of(message.message()) : JournalRecord.super.weight();
+        return messageNumber == 0 ? Weight.of(content) : JournalRecord.super.weight();
     }
 
     @Override
@@ -282,6 +292,6 @@ public final class KeptEntry implements Kept, LoopJournal.Pending, JournalRecord
                 subscriptionIds,
                 share,
                 order,
-                messageNumber == 0 ? message.message() : null);
+                messageNumber == 0 ? content : null);
     }
 }

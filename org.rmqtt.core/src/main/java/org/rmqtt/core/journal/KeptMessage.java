@@ -2,7 +2,7 @@ package org.rmqtt.core.journal;
 
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongFieldUpdater;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 
@@ -16,6 +16,8 @@ import org.rmqtt.api.mqtt.QoS;
  */
 public final class KeptMessage {
     private static final long ENTRY = 1L << 32;
+    private static final AtomicLongFieldUpdater<KeptMessage> OPEN =
+            AtomicLongFieldUpdater.newUpdater(KeptMessage.class, "open");
 
     private final Message message;
     private final LoopJournal home;
@@ -27,7 +29,7 @@ public final class KeptMessage {
     private final boolean countsInWhole;
 
     /** Loops and entries that the publisher waits for, the one who made this included; above them, how many entries ever. */
-    private final AtomicLong open = new AtomicLong(1);
+    private volatile long open = 1;
 
     // guarded by this
     /** Made when it is needed: most messages are for one session, whose entry has it all. */
@@ -118,22 +120,22 @@ public final class KeptMessage {
 
     /** One more loop that the publisher waits for, until {@link #done}. */
     public void add() {
-        open.incrementAndGet();
+        OPEN.incrementAndGet(this);
     }
 
     /** One more session that the publisher waits for, until {@link #done}. */
     public void addEntry() {
-        open.addAndGet(ENTRY + 1);
+        OPEN.addAndGet(this, ENTRY + 1);
     }
 
     /** Whether only one session gets the message, and nobody else will. */
     boolean isForOne() {
-        return open.get() == ENTRY + 1;
+        return open == ENTRY + 1;
     }
 
     /** One less; any thread of a loop. */
     public void done(LoopJournal here) {
-        if ((int) open.decrementAndGet() == 0 && !complete) {
+        if ((int) OPEN.decrementAndGet(this) == 0 && !complete) {
             here.runOn(home, countsInWhole ? this::written : this::safe);
         }
     }

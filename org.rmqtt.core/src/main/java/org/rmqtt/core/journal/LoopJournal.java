@@ -36,7 +36,9 @@ public final class LoopJournal {
     private List<Pending> old = new ArrayList<>();
     private List<Runnable> waiting = new ArrayList<>();
     private final Deque<KeptMessage> unwritten = new ArrayDeque<>();
+    private final GroupPace pace = new GroupPace(System.nanoTime());
     private boolean writesSoon;
+    private boolean writesLater;
     private boolean ticks;
     private boolean isUnderWay;
 
@@ -200,7 +202,7 @@ public final class LoopJournal {
      * and what is acknowledged meanwhile need not be written.
      */
     private void write() {
-        if (isUnderWay) {
+        if (isUnderWay || gathers()) {
             return;
         }
         Journal journal = append();
@@ -215,6 +217,22 @@ public final class LoopJournal {
         } else {
             journal.whenKept(() -> loop.execute(() -> finish(group)));
         }
+    }
+
+    /** Whether the entries wait for more; never if anybody but their publishers waits. */
+    private boolean gathers() {
+        long delay = fresh.isEmpty() || !waiting.isEmpty() ? 0 : pace.delay(fresh.size(), System.nanoTime());
+        if (delay > 0 && !writesLater) {
+            writesLater = true;
+            loop.schedule(
+                    () -> {
+                        writesLater = false;
+                        write();
+                    },
+                    delay,
+                    TimeUnit.NANOSECONDS);
+        }
+        return delay > 0;
     }
 
     private void finish(List<Runnable> group) {

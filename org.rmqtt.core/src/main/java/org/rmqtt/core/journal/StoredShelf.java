@@ -6,7 +6,10 @@ import java.util.function.LongConsumer;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.memory.LoopMemory;
 
-/** The shelf of a session that only this node has: 8 bytes for each message, and a little more for one that other sessions hold, too. */
+/**
+ * The shelf of a session that only this node has: 8 bytes for each message, and a little more for one that other sessions hold, too.
+ * Records whose numbers follow each other share a place, so a flood into one queue leaves the collector next to nothing to copy.
+ */
 public final class StoredShelf implements SessionShelf {
     /** What a message takes here, with room for more. */
     private static final int PLACE = 12;
@@ -35,6 +38,9 @@ public final class StoredShelf implements SessionShelf {
         /** Null as long as each message is in the record of its entry. */
         StoredMessage[] messages;
 
+        /** How many more records follow that of a place; null as long as none does. */
+        int[] followers;
+
         int from;
         int to;
         Board next;
@@ -45,6 +51,21 @@ public final class StoredShelf implements SessionShelf {
 
         StoredMessage message(int place) {
             return messages == null ? null : messages[place];
+        }
+
+        int followers(int place) {
+            return followers == null ? 0 : followers[place];
+        }
+
+        /** Lets the last place stand for one more record, if that is the next in its row. */
+        boolean extend(long entry) {
+            int place = to - 1;
+            if (entry != entries[place] + followers(place) + 1 || message(place) != null) {
+                return false;
+            }
+            followers = followers == null ? new int[entries.length] : followers;
+            followers[place]++;
+            return true;
         }
     }
 
@@ -69,6 +90,10 @@ public final class StoredShelf implements SessionShelf {
     }
 
     void addLast(long entry, StoredMessage message, boolean isShared) {
+        if (last != null && message == null && last.extend(entry)) {
+            count(null, isShared);
+            return;
+        }
         if (last == null) {
             last = newBoard();
             first = last;
@@ -101,6 +126,10 @@ public final class StoredShelf implements SessionShelf {
             board.messages = board.messages == null ? new StoredMessage[board.entries.length] : board.messages;
             board.messages[place] = message;
         }
+        count(message, isShared);
+    }
+
+    private void count(StoredMessage message, boolean isShared) {
         hasShares |= isShared;
         size++;
         memory.weigh(message != null && message.shelve() ? PLACE + MESSAGE : PLACE);
@@ -111,9 +140,15 @@ public final class StoredShelf implements SessionShelf {
         long[] some = new long[count];
         StoredMessage[] theirs = new StoredMessage[count];
         for (int i = 0; i < count; i++) {
-            int place = first.from++;
+            int place = first.from;
             some[i] = first.entries[place];
             theirs[i] = first.message(place);
+            if (first.followers(place) > 0) {
+                first.entries[place]++;
+                first.followers[place]--;
+            } else {
+                first.from++;
+            }
             if (theirs[i] != null) {
                 first.messages[place] = null;
             }
@@ -152,7 +187,9 @@ public final class StoredShelf implements SessionShelf {
     public void stay(Journal journal, LongConsumer records) {
         for (Board board = first; board != null; board = board.next) {
             for (int place = board.from; place < board.to; place++) {
-                records.accept(board.entries[place]);
+                for (int i = 0; i <= board.followers(place); i++) {
+                    records.accept(board.entries[place] + i);
+                }
                 if (board.message(place) != null) {
                     board.message(place).stay(journal, records);
                 }

@@ -30,6 +30,9 @@ final class ClientQueue implements Iterable<Queued> {
     /** So many messages stay in memory if they can, for a client that comes back. */
     private static final int FIRST = 32;
 
+    /** For each one that comes, so many go to the journal: a whole group at once would hold up the other clients of the loop. */
+    private static final int LEFT_AT_ONCE = 2;
+
     private final Outbound outbound;
     private final boolean isForJournal;
     private WaitingLine near;
@@ -217,7 +220,7 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     /**
-     * Leaves to the journal what comes behind the first messages, although there is memory.
+     * Leaves to the journal some of what comes behind the first messages, although there is memory.
      *
      * @param mayDrop whether one of QoS 0 goes that is in the way
      */
@@ -228,7 +231,7 @@ final class ClientQueue implements Iterable<Queued> {
                 leave(far.late, false);
             }
             boolean goesOn = true;
-            while (goesOn && !far.late.isEmpty()) {
+            for (int i = 0; i < LEFT_AT_ONCE && goesOn && !far.late.isEmpty(); i++) {
                 goesOn = far.late.peek().kept() != null && leave(far.late, false);
             }
         }

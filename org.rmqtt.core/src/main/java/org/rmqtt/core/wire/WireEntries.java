@@ -51,24 +51,26 @@ public final class WireEntries {
             long order,
             Message content) {
         byte[] subscription = subscriptionIds == null && share == null ? NOTHING : subscription(subscriptionIds, share);
-        byte[] message = content == null ? NOTHING : message(content);
+        MessageParts message = content == null ? null : MessageParts.of(content);
+        int messageSize = message == null ? 0 : message.length();
         int size = size(session)
                 + size(messageNumber)
                 + size(flags)
                 + size(packetId)
                 + subscription.length
                 + size(order)
-                + size(message);
-        return new WireEntries(delimited(size))
+                + (message == null ? 0 : delimited(messageSize));
+        WireEntries out = new WireEntries(delimited(size))
                 .begin(KeptProto.ENTRY_FIELD_NUMBER, size)
                 .put(KeptEntryProto.SESSION_FIELD_NUMBER, session)
                 .put(KeptEntryProto.MESSAGE_FIELD_NUMBER, messageNumber)
                 .put(KeptEntryProto.FLAGS_FIELD_NUMBER, flags)
                 .put(KeptEntryProto.PACKET_ID_FIELD_NUMBER, packetId)
                 .raw(subscription)
-                .put(KeptEntryProto.ORDER_FIELD_NUMBER, order)
-                .put(KeptEntryProto.CONTENT_FIELD_NUMBER, message)
-                .bytes;
+                .put(KeptEntryProto.ORDER_FIELD_NUMBER, order);
+        return message == null
+                ? out.bytes
+                : message.into(out.begin(KeptEntryProto.CONTENT_FIELD_NUMBER, messageSize)).bytes;
     }
 
     private static byte[] subscription(int[] ids, String share) {
@@ -93,32 +95,51 @@ public final class WireEntries {
 
     /** A {@code MessageProto}. */
     static byte[] message(Message message) {
-        byte[] topic = message.topic().getBytes(StandardCharsets.UTF_8);
-        byte[] origin = origin(message.origin());
-        byte[] properties = message.properties() == MessageProperties.NONE
-                ? null
-                : WireMessages.encode(message.properties()).toByteArray();
-        int retain = message.retain() ? 1 : 0;
-        WireEntries out = new WireEntries(size(topic)
-                        + size(message.payload())
-                        + size(message.qos().value())
-                        + size(retain)
-                        + (properties == null ? 0 : delimited(properties.length))
-                        + delimited(origin.length)
-                        + size(message.createdMillis())
-                        + fixedSize(message.number()))
-                .put(MessageProto.TOPIC_FIELD_NUMBER, topic)
-                .put(MessageProto.PAYLOAD_FIELD_NUMBER, message.payload())
-                .put(MessageProto.QOS_FIELD_NUMBER, message.qos().value())
-                .put(MessageProto.RETAIN_FIELD_NUMBER, retain);
-        if (properties != null) {
-            out.begin(MessageProto.PROPERTIES_FIELD_NUMBER, properties.length).raw(properties);
+        MessageParts parts = MessageParts.of(message);
+        return parts.into(new WireEntries(parts.length())).bytes;
+    }
+
+    /**
+     * What has to be encoded before the length of a message is known.
+     *
+     * @param properties null if it has none
+     */
+    private record MessageParts(Message message, byte[] topic, byte[] origin, byte[] properties) {
+        static MessageParts of(Message message) {
+            return new MessageParts(
+                    message,
+                    message.topic().getBytes(StandardCharsets.UTF_8),
+                    WireEntries.origin(message.origin()),
+                    message.properties() == MessageProperties.NONE
+                            ? null
+                            : WireMessages.encode(message.properties()).toByteArray());
         }
-        return out.begin(MessageProto.ORIGIN_FIELD_NUMBER, origin.length)
-                .raw(origin)
-                .put(MessageProto.CREATED_MILLIS_FIELD_NUMBER, message.createdMillis())
-                .putFixed(MessageProto.NUMBER_FIELD_NUMBER, message.number())
-                .bytes;
+
+        int length() {
+            return size(topic)
+                    + size(message.payload())
+                    + size(message.qos().value())
+                    + size(message.retain() ? 1 : 0)
+                    + (properties == null ? 0 : delimited(properties.length))
+                    + delimited(origin.length)
+                    + size(message.createdMillis())
+                    + fixedSize(message.number());
+        }
+
+        WireEntries into(WireEntries out) {
+            out.put(MessageProto.TOPIC_FIELD_NUMBER, topic)
+                    .put(MessageProto.PAYLOAD_FIELD_NUMBER, message.payload())
+                    .put(MessageProto.QOS_FIELD_NUMBER, message.qos().value())
+                    .put(MessageProto.RETAIN_FIELD_NUMBER, message.retain() ? 1 : 0);
+            if (properties != null) {
+                out.begin(MessageProto.PROPERTIES_FIELD_NUMBER, properties.length)
+                        .raw(properties);
+            }
+            return out.begin(MessageProto.ORIGIN_FIELD_NUMBER, origin.length)
+                    .raw(origin)
+                    .put(MessageProto.CREATED_MILLIS_FIELD_NUMBER, message.createdMillis())
+                    .putFixed(MessageProto.NUMBER_FIELD_NUMBER, message.number());
+        }
     }
 
     private static byte[] origin(Origin origin) {

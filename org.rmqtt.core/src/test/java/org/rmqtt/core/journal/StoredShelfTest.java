@@ -3,12 +3,16 @@ package org.rmqtt.core.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.memory.MemoryBudget;
 
@@ -27,7 +31,8 @@ class StoredShelfTest {
             boolean isNext = random.nextInt(3) == 0;
             for (int i = random.nextInt(longestRun); i > 0; i--) {
                 StoredMessage message = random.nextInt(50) == 0 ? new StoredMessage() : null;
-                messages.put(++number, message);
+                number += random.nextInt(5) == 0 ? 2 : 1;
+                messages.put(number, message);
                 if (isNext) {
                     shelf.addFirst(number, message, false);
                     expected.addFirst(number);
@@ -39,6 +44,16 @@ class StoredShelfTest {
             take(Math.min(expected.size(), random.nextInt(longestRun)));
         }
         take(expected.size());
+    }
+
+    @Test
+    void aJournalThatIsBackHearsOfEveryRecord() {
+        List<Long> numbers = List.of(3L, 4L, 5L, 9L, 11L, 12L);
+        numbers.forEach(number -> shelf.addLast(number, null, false));
+        shelf.take(1);
+        List<Long> told = new ArrayList<>();
+        shelf.stay(new MemoryJournal(), told::add);
+        assertThat(told).isEqualTo(numbers.subList(1, numbers.size()));
     }
 
     private void take(int count) {
