@@ -34,12 +34,23 @@ final class BenchCluster implements AutoCloseable {
         return start(RAFT, jar, heap, loops, keys);
     }
 
-    /** The same with either cluster plug-in. */
+    /** The same with any number of nodes, of one loop each. */
+    static BenchCluster startMany(int count, Path jar, String heap, String keys)
+            throws IOException, InterruptedException {
+        return start(RAFT, count, jar, heap, 1, keys);
+    }
+
+    /** Three nodes with either cluster plug-in. */
     static BenchCluster start(String plugin, Path jar, String heap, int loops, String keys)
+            throws IOException, InterruptedException {
+        return start(plugin, NODES, jar, heap, loops, keys);
+    }
+
+    private static BenchCluster start(String plugin, int count, Path jar, String heap, int loops, String keys)
             throws IOException, InterruptedException {
         BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
         try {
-            for (int id = 1; id <= NODES; id++) {
+            for (int id = 1; id <= count; id++) {
                 cluster.add(jar, id, heap).configure(plugin);
             }
             cluster.keys(keys);
@@ -125,7 +136,7 @@ final class BenchCluster implements AutoCloseable {
         }
     }
 
-    /** The two other nodes. */
+    /** The other nodes. */
     List<BenchNode> except(BenchNode node) {
         return nodes.stream().filter(other -> other != node).toList();
     }

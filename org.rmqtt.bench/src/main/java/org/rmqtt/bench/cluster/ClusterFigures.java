@@ -22,7 +22,7 @@ public final class ClusterFigures implements Callable<Integer> {
             names = "--only",
             split = ",",
             defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable,broadcast",
-            description = "Parts: ${DEFAULT-VALUE}; durable is copies, reconnect and rolling")
+            description = "Parts: ${DEFAULT-VALUE}; durable is copies, reconnect and rolling. And crowd")
     private List<String> only;
 
     @Option(names = "--rounds", defaultValue = "30", description = "suback: blocks of 100 of each kind in turn")
@@ -77,6 +77,12 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--each", defaultValue = "1000", description = "million: subscriptions of a client")
     private int each;
 
+    @Option(names = "--nodes", defaultValue = "6", description = "crowd")
+    private int nodes;
+
+    @Option(names = "--share", defaultValue = "17000", description = "crowd: connections of each node")
+    private int share;
+
     @Option(names = "--tries", defaultValue = "10000", description = "ack")
     private int tries;
 
@@ -84,7 +90,7 @@ public final class ClusterFigures implements Callable<Integer> {
             names = "--keys",
             defaultValue = "",
             description =
-                    "suback, subscribe, counts, cross, failover, reconnect, rolling: lines for the plug-in's file")
+                    "suback, subscribe, counts, cross, failover, reconnect, rolling, crowd: lines for the plug-in's file")
     private String keys;
 
     /** Runs the parts. */
@@ -121,6 +127,11 @@ public final class ClusterFigures implements Callable<Integer> {
                 case "million" -> {
                     try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "")) {
                         new MillionFigures(cluster, clients, each).run();
+                    }
+                }
+                case "crowd" -> {
+                    try (BenchCluster cluster = BenchCluster.startMany(nodes, jar, "1g", keys)) {
+                        new CrowdFigures(cluster, share).run();
                     }
                 }
                 case "ack" -> {

@@ -13,6 +13,7 @@ final class CrossFigures {
     private static final int PAIRS = 100;
     private static final int PAYLOAD = 64;
     private static final int WINDOW = 16;
+    private static final int LOW_RATE = 2000;
 
     private final BenchCluster cluster;
     private final int seconds;
@@ -24,35 +25,42 @@ final class CrossFigures {
 
     /** Prints the cost of both, in turn; the CPU time is that of all three nodes for either. */
     void run(int settle, int repetitions) throws IOException {
+        compare("QoS 1", 1, 0, settle, repetitions);
+        compare("QoS 0", 0, 0, 1, repetitions);
+        compare("QoS 1, " + LOW_RATE + " a second", 1, LOW_RATE, 1, repetitions);
+    }
+
+    private void compare(String name, int qos, int rate, int settle, int repetitions) throws IOException {
         List<Double> ratios = new ArrayList<>();
         for (int i = -settle; i < repetitions; i++) {
-            double local = perCpuSecond(0, 0);
-            double cross = perCpuSecond(0, 1);
+            double local = perCpuSecond(0, qos, rate);
+            double cross = perCpuSecond(1, qos, rate);
             ClusterFigures.say(
-                    "cross: %.0f messages per CPU-second from node to node, %.0f on one, cost %.2f times",
-                    cross, local, local / cross);
+                    "cross, %s: %.0f messages per CPU-second from node to node, %.0f on one, cost %.2f times",
+                    name, cross, local, local / cross);
             if (i >= 0) {
                 ratios.add(local / cross);
             }
         }
         Collections.sort(ratios);
         ClusterFigures.say(
-                "cross: cost median %.2f times, from %.2f to %.2f",
-                FailureFigures.median(ratios), ratios.get(0), ratios.get(ratios.size() - 1));
+                "cross, %s: cost median %.2f times, from %.2f to %.2f",
+                name, FailureFigures.median(ratios), ratios.get(0), ratios.get(ratios.size() - 1));
     }
 
-    private double perCpuSecond(int from, int to) throws IOException {
+    /** From the first node to one by its place. */
+    private double perCpuSecond(int to, int qos, int rate) throws IOException {
         List<Integer> ports = cluster.ports();
         return new LoadRun(new LoadSettings(
                         Shape.PAIRS,
                         ports.get(to),
-                        ports.get(from),
+                        ports.get(0),
                         cluster.pids(),
                         PAIRS,
-                        1,
+                        qos,
                         PAYLOAD,
                         WINDOW,
-                        0,
+                        rate,
                         1,
                         seconds))
                 .run()

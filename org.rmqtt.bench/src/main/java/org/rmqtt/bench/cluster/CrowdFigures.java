@@ -1,0 +1,96 @@
+package org.rmqtt.bench.cluster;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.CrowdLoad;
+
+/** More connections than one process may have files: each node has its share, from a load that is a process of its own. */
+final class CrowdFigures {
+    private static final int BROADCASTS = 3;
+
+    private final BenchCluster cluster;
+    private final int each;
+    private final List<Process> loads = new ArrayList<>();
+
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    CrowdFigures(BenchCluster cluster, int each) {
+        this.cluster = cluster;
+        this.each = each;
+    }
+
+    void run() throws IOException, InterruptedException {
+        BenchNode node = cluster.except(cluster.leader()).get(0);
+        int all = each * cluster.nodes().size();
+        long empty = node.liveHeap();
+        try (MqttClient publisher = MqttClient.connected(node.mqttPort, "bench-crowd")) {
+            for (int port : cluster.ports()) {
+                loads.add(startLoad(port));
+            }
+            measure(all + " clients connect", this::step);
+            long connected = node.liveHeap();
+            measure("they make " + (long) all * CrowdLoad.SUBSCRIPTIONS + " subscriptions", this::step);
+            ClusterFigures.say(
+                    "crowd: live heap of a node %d MB empty, %d MB connected, %d MB subscribed",
+                    empty >> 20, connected >> 20, node.liveHeap() >> 20);
+            for (int i = 0; i < BROADCASTS; i++) {
+                measure("each gets a message of QoS 1", () -> {
+                    publisher.publish(CrowdLoad.EVERYBODY);
+                    step();
+                });
+            }
+            node.mark();
+            cluster.keys("raft.snapshot_entries = 100");
+            Matcher written = node.await("a snapshot at log entry \\d+ is on disk: (\\d+) bytes in (\\d+) ms");
+            ClusterFigures.say("crowd: a snapshot has %s bytes, written in %s ms", written.group(1), written.group(2));
+        } finally {
+            loads.forEach(BenchNode::end);
+        }
+    }
+
+    private Process startLoad(int port) throws IOException {
+        Process load = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx512m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        CrowdLoad.class.getName(),
+                        Integer.toString(port),
+                        Integer.toString(each))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        BenchNode.endWithUs(load);
+        return load;
+    }
+
+    /** All loads take their next step at once. */
+    private void step() throws IOException {
+        for (Process load : loads) {
+            load.getOutputStream().write('\n');
+            load.getOutputStream().flush();
+        }
+        for (Process load : loads) {
+            if (load.getInputStream().read() < 0) {
+                throw new IOException("a load has failed");
+            }
+        }
+    }
+
+    private void measure(String what, Step step) throws IOException {
+        BrokerCpu cpu = new BrokerCpu(cluster.pids());
+        double before = cpu.seconds();
+        long from = System.nanoTime();
+        step.run();
+        ClusterFigures.say(
+                "crowd: %s in %.1f s and %.1f CPU-seconds of all nodes",
+                what, (System.nanoTime() - from) / 1e9, cpu.seconds() - before);
+    }
+}
