@@ -63,7 +63,10 @@ final class RuleBook {
             if (rule.topics() == null) {
                 generalByTopic.add("", entry);
             } else {
-                rule.topics().forEach(topic -> generalByTopic.add(topic.beginning(), entry));
+                rule.topics().stream()
+                        .map(Rule.Topic::beginning)
+                        .distinct()
+                        .forEach(beginning -> generalByTopic.add(beginning, entry));
             }
         }
     }
@@ -82,7 +85,7 @@ final class RuleBook {
         return all;
     }
 
-    /** The rules that may be about a client and a topic, in their order; one may stand twice, which says nothing new. */
+    /** The rules that may be about a client and a topic, in their order; one with several beginnings may stand more than once. */
     private List<Entry> candidates(ClientInfo client, String topic, boolean isFilter) {
         List<Entry> all = new ArrayList<>(byUser.getOrDefault(client.username(), List.of()));
         all.addAll(byClientId.getOrDefault(client.clientId(), List.of()));
@@ -124,9 +127,12 @@ final class RuleBook {
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
         boolean isFilter = Topics.hasWildcard(topic);
         List<TopicRule> own = new ArrayList<>();
+        Entry before = null;
         for (Entry entry : candidates(client, topic, isFilter)) {
             Rule rule = entry.rule;
-            if (!isAbout(rule, client, action)) {
+            boolean isRepeat = entry == before;
+            before = entry;
+            if (isRepeat || !isAbout(rule, client, action)) {
                 continue;
             }
             if (rule.topics() == null) {

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -88,6 +89,17 @@ class RuleBookTest {
                         "rule 2 of rmqtt-acl",
                         "rule 3 of rmqtt-acl",
                         "no rule of rmqtt-acl allows it");
+    }
+
+    /** Looked at once for each topic that fits, it would take 400 million places. */
+    @Test
+    void aRuleWithVeryManyTopicsIsLookedAtOnce() {
+        String topics =
+                IntStream.range(0, 20_000).mapToObj(i -> "'a/" + i + "'").collect(Collectors.joining(","));
+        assertThat(book("['deny', 'all', 'pubsub', [" + topics + "]]", "['allow', 'all']")
+                        .authorize(client("c", "ada", "::2"), Authorizer.Action.SUBSCRIBE, "a/+/b")
+                        .allowed())
+                .isTrue();
     }
 
     private static String filter(Random random, String... levels) {
