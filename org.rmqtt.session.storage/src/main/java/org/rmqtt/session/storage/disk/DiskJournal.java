@@ -243,7 +243,10 @@ public final class DiskJournal implements Journal, Closeable {
         } catch (IOException | RuntimeException e) {
             String reason = folder.where("") + " cannot be written: " + e.getMessage();
             if (!reason.equals(failure)) {
-                LOG.error("{}; it is tried again every second, and publishers wait", reason);
+                Throwable unforeseen = e instanceof IOException ? null : e;
+                LOG.atError()
+                        .setCause(unforeseen)
+                        .log("{}; it is tried again every second, and publishers wait", reason);
             }
             failure = reason;
             return false;
