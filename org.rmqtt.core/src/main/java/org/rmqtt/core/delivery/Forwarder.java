@@ -44,7 +44,7 @@ public interface Forwarder {
         }
 
         @Override
-        public boolean hasTaken(Message will) {
+        public boolean hasTaken(Message message) {
             return false;
         }
 
@@ -90,8 +90,8 @@ public interface Forwarder {
     /** A session of this loop is done with a message that another node keeps for its shared group. */
     void settled(Share share);
 
-    /** Whether another node has brought this very will before, which it did not live to report. */
-    boolean hasTaken(Message will);
+    /** Whether another node has brought this very message before: a will that it did not live to report, or a repeat of QoS 2. */
+    boolean hasTaken(Message message);
 
     /** False for a will that a shared group has had from this node before. */
     boolean isFirst(Message message, String sharedFilter);

@@ -139,8 +139,8 @@ public final class LoopDelivery {
             boolean isKept = mayBeKept && matched.isPersistentAt(found.node(i));
             forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
         }
-        if (message.origin().kind() == Origin.Kind.LASTWILL && forwarder.hasTaken(message)) {
-            // the dead node may have had sessions that are here now, and could not keep it for them
+        if (forwarder.hasTaken(message)) {
+            // the other node may have had sessions that are here now, and could not keep it for them
             deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, routedAt);
         } else {
             deliverLocally(message, matched, loops, routedAt);

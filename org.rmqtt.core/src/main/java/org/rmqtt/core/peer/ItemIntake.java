@@ -61,8 +61,8 @@ final class ItemIntake {
             }
             if (message != null) {
                 acceptance.took(message);
-                if (message.origin().kind() == Origin.Kind.LASTWILL
-                        && hub.wills().isRepeated(message.number(), node)) {
+                boolean isWill = message.origin().kind() == Origin.Kind.LASTWILL;
+                if (isWill && hub.wills().isRepeated(message.number(), node) || hub.wasOffered(message)) {
                     return deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, frame.index(item), acceptance);
                 }
                 return lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
@@ -84,7 +84,7 @@ final class ItemIntake {
                 Message message = WireMessages.decode(adopted.getMessage());
                 long goneAt = adopted.getAdoptedAt();
                 if (goneAt == 0) {
-                    goneAt = hub.hasTaken(message.number()) ? LocalClient.WHOEVER_CAME_LATER : LocalClient.WHOEVER;
+                    goneAt = hub.takeOffer(message);
                     // else only what this node has adopted gets it; a session that comes later may bring it, too
                     acceptance.took(message);
                 }

@@ -21,7 +21,6 @@ import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -194,8 +193,7 @@ public final class LaneSet implements Forwarder {
 
     @Override
     public void offer(Message message, long[] nodeIds, long index, Ticket ticket) {
-        long who = hub.hasTaken(message.number()) ? LocalClient.WHOEVER_CAME_LATER : LocalClient.WHOEVER;
-        delivery.deliverOwed(message, who, index);
+        delivery.deliverOwed(message, hub.takeOffer(message), index);
         byte[] item = Items.adopted(message, 0, index, index);
         for (long nodeId : nodeIds) {
             OutLane lane = laneFor(message, nodeId);
@@ -394,8 +392,9 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
-    public boolean hasTaken(Message will) {
-        return hub.wills().isKnown(will.number());
+    public boolean hasTaken(Message message) {
+        boolean isWill = message.origin().kind() == Origin.Kind.LASTWILL;
+        return isWill && hub.wills().isKnown(message.number()) || hub.wasOffered(message);
     }
 
     @Override

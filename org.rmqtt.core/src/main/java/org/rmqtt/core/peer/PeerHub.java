@@ -22,6 +22,7 @@ import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
+import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.ClientRecord;
@@ -66,6 +67,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final Map<Long, Long> absent = new ConcurrentHashMap<>();
     private final Map<Long, RecentNumbers> recent = new ConcurrentHashMap<>();
     private final WillNumbers wills = new WillNumbers();
+    private final OfferedNumbers offered = new OfferedNumbers();
     private final AppliedWaits waits = new AppliedWaits();
     private final AppliedReports reports = new AppliedReports(this::isSilent);
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
@@ -443,9 +445,18 @@ public final class PeerHub implements PeerListener, StateObserver {
         return recent.computeIfAbsent(node << LANE_BITS | lane, key -> new RecentNumbers());
     }
 
-    /** Whether this node has taken a message lately, by its number; any thread. */
-    boolean hasTaken(long number) {
-        return recent.values().stream().anyMatch(lane -> lane.contains(number));
+    /**
+     * A message is offered that this node may have had: who is to get it, as {@link LocalClient#isOwed} has it; any thread. It is noted
+     * only if it is sure to be delivered, so if the first one comes at this very moment it may arrive twice, but does arrive.
+     */
+    long takeOffer(Message message) {
+        boolean isKnown = recent.values().stream().anyMatch(lane -> lane.contains(message.number()));
+        return !isKnown && offered.add(message) ? LocalClient.WHOEVER : LocalClient.WHOEVER_CAME_LATER;
+    }
+
+    /** Whether a message that comes as new has been {@linkplain #takeOffer offered} before; any thread. */
+    boolean wasOffered(Message message) {
+        return offered.has(message);
     }
 
     /** Tells of which messages that other nodes have sent lately this node has taken; by their numbers; any thread. */

@@ -10,6 +10,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.StreamView;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -19,6 +21,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -88,6 +91,33 @@ class LanesTest {
         assertThat(nodes.get(2L).of("a")).containsExactly("m");
         assertThat(nodes.get(2L).of("b")).containsExactly("m");
         assertThat(nodes.get(1L).counters.sum(Counter.FORWARDED)).isEqualTo(1);
+    }
+
+    /** The node where the publisher was has stood still, with the message taken in and not routed. */
+    @Test
+    void aQoS2MessageThatComesAfterItsRepeatIsLeftOut() {
+        nodes.forEach((id, node) -> {
+            subscribe(id, "clean" + id, "t");
+            node.owed = goneAt -> goneAt == LocalClient.WHOEVER;
+        });
+        Message message = message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "m", 77);
+        nodes.get(1L).offer(message);
+        nodes.get(3L).route(message);
+        nodes.get(3L).route(message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "next", 78));
+        nodes.forEach((id, node) -> assertThat(node.of("clean" + id)).containsExactly("m", "next"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
+    void aQoS2MessageThatIsRepeatedTwiceComesOnce(long again) {
+        nodes.forEach((id, node) -> {
+            subscribe(id, "clean" + id, "t");
+            node.owed = goneAt -> goneAt == LocalClient.WHOEVER;
+        });
+        Message message = message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "m", 77);
+        nodes.get(1L).offer(message);
+        nodes.get(again).offer(message);
+        nodes.forEach((id, node) -> assertThat(node.of("clean" + id)).containsExactly("m"));
     }
 
     private void route(String... texts) {

@@ -121,6 +121,12 @@ final class MiniNode implements SessionLoop, PeerItems {
         run(all);
     }
 
+    /** A publisher has come to this node, and repeats a message. */
+    void offer(Message message) {
+        execute(() -> nodeDelivery.on(this).offer(message, List.of()));
+        run(all);
+    }
+
     /** Whether publishers are not to be read. */
     boolean isCongested() {
         return nodeDelivery.on(this).isCongested();
