@@ -109,6 +109,21 @@ class ServerIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"rmqtt-retainer,true", "rmqtt-cluster-raft,false"})
+    @Tag("long")
+    void aNodeOfAClusterDoesNotStayAwayToWriteItsClasses(String plugin, boolean writes) throws Exception {
+        try (BrokerProcess refused = withArchive()
+                .environment("RMQTT_JAVA_OPTS", "-XX:+PrintCommandLineFlags")
+                .key("plugins.default_startups", "[\"" + plugin + "\"]")
+                .key("listener.tcp.external.max_qos_allowed", "7")
+                .launch()) {
+            assertThat(refused.awaitExit()).isEqualTo(1);
+            refused.awaitLine(line -> line.contains("+PrintCommandLineFlags"));
+            assertThat(refused.output().contains("ArchiveClassesAtExit")).isEqualTo(writes);
+        }
+    }
+
     @Test
     void aLaterStartHasItsPluginsAndItsConsoleToo() throws Exception {
         try (BrokerProcess first = BrokerProcess.in(directory).unpacking().start()) {
