@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -28,11 +29,11 @@ final class Beginnings<T> {
     }
 
     /**
-     * Adds those that a request may meet, in any order, and one with several beginnings maybe more than once.
+     * Adds those that a request may meet.
      *
      * @param goesOn whether the request is a filter, whose topics may be longer than its beginning
      */
-    void collect(String beginning, boolean goesOn, List<T> found) {
+    void collect(String beginning, boolean goesOn, Set<T> found) {
         if (goesOn) {
             for (Map.Entry<String, List<T>> longer = things.higherEntry(beginning);
                     longer != null && longer.getKey().startsWith(beginning);

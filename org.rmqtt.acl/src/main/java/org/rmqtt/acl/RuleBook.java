@@ -5,6 +5,8 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import org.rmqtt.acl.rule.Rule;
 import org.rmqtt.acl.rule.Who;
 import org.rmqtt.api.mqtt.QoS;
@@ -85,12 +87,12 @@ final class RuleBook {
         return all;
     }
 
-    /** The rules that may be about a client and a topic, in their order; one with several beginnings may stand more than once. */
-    private List<Entry> candidates(ClientInfo client, String topic, boolean isFilter) {
-        List<Entry> all = new ArrayList<>(byUser.getOrDefault(client.username(), List.of()));
+    /** The rules that may be about a client and a topic, in their order. */
+    private SortedSet<Entry> candidates(ClientInfo client, String topic, boolean isFilter) {
+        SortedSet<Entry> all = new TreeSet<>(IN_ORDER);
+        all.addAll(byUser.getOrDefault(client.username(), List.of()));
         all.addAll(byClientId.getOrDefault(client.clientId(), List.of()));
         generalByTopic.collect(Beginnings.of(topic), isFilter, all);
-        all.sort(IN_ORDER);
         return all;
     }
 
@@ -127,12 +129,9 @@ final class RuleBook {
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
         boolean isFilter = Topics.hasWildcard(topic);
         List<TopicRule> own = new ArrayList<>();
-        Entry before = null;
         for (Entry entry : candidates(client, topic, isFilter)) {
             Rule rule = entry.rule;
-            boolean isRepeat = entry == before;
-            before = entry;
-            if (isRepeat || !isAbout(rule, client, action)) {
+            if (!isAbout(rule, client, action)) {
                 continue;
             }
             if (rule.topics() == null) {
