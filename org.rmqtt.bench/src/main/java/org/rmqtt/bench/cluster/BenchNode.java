@@ -156,6 +156,11 @@ final class BenchNode {
         }
     }
 
+    /** Waits for a snapshot since the mark; the groups are its bytes and the milliseconds that it took. */
+    Matcher awaitSnapshot() throws IOException, InterruptedException {
+        return await("a snapshot at log entry \\d+ is on disk: (\\d+) bytes in (\\d+) ms");
+    }
+
     /** The figures of the web console. */
     Map<String, Long> figures() throws IOException, InterruptedException {
         Map<String, Long> figures = new TreeMap<>();

@@ -47,7 +47,7 @@ final class CrowdFigures {
             }
             node.mark();
             cluster.keys("raft.snapshot_entries = 100");
-            Matcher written = node.await("a snapshot at log entry \\d+ is on disk: (\\d+) bytes in (\\d+) ms");
+            Matcher written = node.awaitSnapshot();
             ClusterFigures.say("crowd: a snapshot has %s bytes, written in %s ms", written.group(1), written.group(2));
         } finally {
             loads.forEach(BenchNode::end);

@@ -88,7 +88,7 @@ final class MillionFigures {
             }
             cluster.keys("raft.snapshot_entries = 100");
             for (BenchNode node : cluster.nodes()) {
-                Matcher written = node.await("a snapshot at log entry \\d+ is on disk: (\\d+) bytes in (\\d+) ms");
+                Matcher written = node.awaitSnapshot();
                 ClusterFigures.say(
                         "million: snapshot of node %d%s has %s bytes, written in %s ms",
                         node.id, node == leader ? " (leader)" : "", written.group(1), written.group(2));

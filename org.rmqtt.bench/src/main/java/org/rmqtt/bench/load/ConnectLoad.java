@@ -18,11 +18,7 @@ public final class ConnectLoad extends SteppedLoad {
      */
     public double storm(int clients) throws IOException {
         double before = cpu.seconds();
-        for (int i = 0; i < clients; i++) {
-            connect();
-            awaitAnswers(i + 1 - UNDER_WAY);
-        }
-        awaitAnswers(clients);
+        connect(clients, UNDER_WAY);
         return clients / (cpu.seconds() - before);
     }
 }

@@ -31,21 +31,13 @@ public final class CrowdLoad extends SteppedLoad {
             int count = Integer.parseInt(args[1]);
             for (int step = 0; System.in.read() == '\n'; step++) {
                 switch (step) {
-                    case 0 -> load.connectAll(count);
+                    case 0 -> load.clients.addAll(load.connect(count, UNDER_WAY));
                     case 1 -> load.subscribeAll();
                     default -> load.awaitReceived((step - 1L) * count);
                 }
                 System.out.println();
             }
         }
-    }
-
-    private void connectAll(int count) throws IOException {
-        for (int i = 0; i < count; i++) {
-            clients.add(connect());
-            awaitAnswers(i + 1 - UNDER_WAY);
-        }
-        awaitAnswers(count);
     }
 
     private void subscribeAll() throws IOException {

@@ -32,6 +32,18 @@ abstract class SteppedLoad implements LoadEvents, AutoCloseable {
         return connection;
     }
 
+    /** Connects so many clients, some at a time; gives them when all have their CONNACK. */
+    List<LoadConnection> connect(int count, int underWay) throws IOException {
+        long before = answers;
+        List<LoadConnection> made = new ArrayList<>();
+        while (made.size() < count) {
+            made.add(connect());
+            awaitAnswers(before + made.size() - underWay);
+        }
+        awaitAnswers(before + count);
+        return made;
+    }
+
     /** How many CONNACK, SUBACK and acknowledgements have come in all. */
     long answers() {
         return answers;
