@@ -113,6 +113,7 @@ class ServerIT {
     @CsvSource({"rmqtt-retainer,true", "rmqtt-cluster-raft,false"})
     @Tag("long")
     void aNodeOfAClusterDoesNotStayAwayToWriteItsClasses(String plugin, boolean writes) throws Exception {
+        Path old = Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
         try (BrokerProcess refused = withArchive()
                 .environment("RMQTT_JAVA_OPTS", "-XX:+PrintCommandLineFlags")
                 .key("plugins.default_startups", "[\"" + plugin + "\"]")
@@ -122,6 +123,7 @@ class ServerIT {
             refused.awaitLine(line -> line.contains("+PrintCommandLineFlags"));
             assertThat(refused.output().contains("ArchiveClassesAtExit")).isEqualTo(writes);
         }
+        assertThat(old).doesNotExist();
     }
 
     @Test
