@@ -110,14 +110,13 @@ public final class Inbox {
     /** Brings into memory what the client may have got already; returns when that is done. */
     public void readSent(Journal journal, LoopJournal loop) {
         KeptSentProto last = sent.isEmpty() ? null : sent.lastEntry().getValue();
-        if (unread == null || last == null) {
+        if (unread == null || last == null || last.getWindow() == 0 && last.getPacketId() == 0) {
             return;
         }
-        boolean isThere =
-                entries.stream().anyMatch(entry -> last.getPacketId() != 0 && entry.packetId() == last.getPacketId());
+        boolean isThere = entries.stream().anyMatch(entry -> entry.packetId() == last.getPacketId());
         int count = last.getWindow() > 0
                 ? Math.max(0, Math.min(last.getWindow() - entries.size(), unread.size()))
-                : isThere || last.getPacketId() == 0 ? 0 : unread.upTo(last.getPacketId());
+                : isThere ? 0 : unread.upTo(last.getPacketId());
         if (count > 0) {
             CompletableFuture<List<Entry>> read = new CompletableFuture<>();
             unread.take(count).read(journal, loop, read::complete);
@@ -141,15 +140,15 @@ public final class Inbox {
     }
 
     private List<KeptEntry> released(LoopJournal loop) {
-        return released.entrySet().stream()
-                .map(each -> KeptEntry.released(loop, session, each.getKey(), each.getValue()))
-                .toList();
+        List<KeptEntry> all = new ArrayList<>(released.size());
+        released.forEach((packetId, number) -> all.add(KeptEntry.released(loop, session, packetId, number)));
+        return all;
     }
 
     private List<KeptEntry> entries(LoopJournal loop) {
-        return entries.stream()
-                .map(each -> KeptEntry.restored(loop, session, each))
-                .toList();
+        List<KeptEntry> all = new ArrayList<>(entries.size());
+        entries.forEach(each -> all.add(KeptEntry.restored(loop, session, each)));
+        return all;
     }
 
     /** The record that says which messages the client may have got; null if there is none. */

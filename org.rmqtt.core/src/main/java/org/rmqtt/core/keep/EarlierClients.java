@@ -5,9 +5,10 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
@@ -36,7 +37,7 @@ final class EarlierClients {
     private final Map<Will, Long> willNumbers = new IdentityHashMap<>();
 
     /** Every record that was given and is of no use yet. */
-    private final TreeSet<Long> unused = new TreeSet<>();
+    private final Set<Long> unused = new LinkedHashSet<>();
 
     private long aliveMillis;
 

@@ -1,8 +1,11 @@
 package org.rmqtt.core.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnknownFieldSet;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
@@ -89,6 +92,27 @@ class WireEntriesTest {
                             message))
                     .isEqualTo(KeptProto.newBuilder().setEntry(entry).build().toByteArray());
         }
+    }
+
+    @Test
+    void aMessageIsReadAsItWasWrittenWhateverALaterReleaseAdds() throws Exception {
+        ByteString later = UnknownFieldSet.newBuilder()
+                .addField(15, UnknownFieldSet.Field.newBuilder().addVarint(7).build())
+                .build()
+                .toByteString();
+        for (int i = 0; i < 3000; i++) {
+            ByteString bytes = generated(message());
+
+            assertThat(generated(WireMessages.decode(later.concat(bytes)))).isEqualTo(bytes);
+        }
+    }
+
+    @Test
+    void aMessageThatIsCutOffIsRefused() {
+        ByteString bytes = generated(message().withNumber(1));
+
+        assertThatThrownBy(() -> WireMessages.decode(bytes.substring(0, bytes.size() - 1)))
+                .isInstanceOf(InvalidProtocolBufferException.class);
     }
 
     @Test

@@ -3,9 +3,10 @@ package org.rmqtt.session.storage.disk;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
-import org.roaringbitmap.longlong.LongIterator;
-import org.roaringbitmap.longlong.Roaring64Bitmap;
+import java.util.Map;
 
 /** Numbers of records that are dropped. */
 final class Drops {
@@ -19,30 +20,40 @@ final class Drops {
     private static final int MOST_BYTES_OF_A_NUMBER = 10;
     private static final int PART_BYTES = 16 * 1024;
 
-    private final Roaring64Bitmap numbers = new Roaring64Bitmap();
+    /** Small, since the records of one session lie far apart. */
+    private static final int PAGE = 1024;
+
+    /** A bit for each number, by the place of its page; no page is empty. */
+    private final Map<Long, BitSet> pages = new HashMap<>();
+
     private long allTo;
 
     void add(long number) {
         if (number > allTo) {
-            numbers.addLong(number);
+            page(number / PAGE).set((int) (number % PAGE));
         }
+    }
+
+    private BitSet page(long place) {
+        return pages.computeIfAbsent(place, any -> new BitSet());
     }
 
     /** Everything up to a number. */
     void addAllTo(long number) {
         allTo = number;
-        numbers.clear();
+        pages.clear();
     }
 
     void add(Drops later) {
         if (later.allTo > 0) {
             addAllTo(later.allTo);
         }
-        numbers.or(later.numbers);
+        later.pages.forEach((place, page) -> page(place).or(page));
     }
 
     boolean has(long number) {
-        return number <= allTo || numbers.contains(number);
+        BitSet page = pages.get(number / PAGE);
+        return number <= allTo || page != null && page.get((int) (number % PAGE));
     }
 
     long allTo() {
@@ -50,7 +61,7 @@ final class Drops {
     }
 
     boolean isEmpty() {
-        return allTo == 0 && numbers.isEmpty();
+        return allTo == 0 && pages.isEmpty();
     }
 
     /** Gives all in order, with as few ranges as there can be. */
@@ -58,21 +69,25 @@ final class Drops {
         if (allTo > 0) {
             ranges.take(1, allTo);
         }
-        LongIterator each = numbers.getLongIterator();
-        if (!each.hasNext()) {
-            return;
-        }
-        long from = each.next();
-        long to = from;
-        while (each.hasNext()) {
-            long number = each.next();
-            if (number > to + 1) {
-                ranges.take(from, to);
-                from = number;
+        long from = 0;
+        long end = 0;
+        for (long place :
+                pages.keySet().stream().mapToLong(Long::longValue).sorted().toArray()) {
+            BitSet page = pages.get(place);
+            long first = place * PAGE;
+            for (int bit = page.nextSetBit(0); bit >= 0; bit = page.nextSetBit((int) (end - first))) {
+                if (first + bit > end) {
+                    if (from < end) {
+                        ranges.take(from, end - 1);
+                    }
+                    from = first + bit;
+                }
+                end = first + page.nextClearBit(bit);
             }
-            to = number;
         }
-        ranges.take(from, to);
+        if (from < end) {
+            ranges.take(from, end - 1);
+        }
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.rmqtt.session.storage.disk;
 
 import java.util.Arrays;
+import org.roaringbitmap.PeekableIntIterator;
 import org.roaringbitmap.RoaringBitmap;
 
 /**
@@ -75,16 +76,26 @@ final class SegmentIndex {
      */
     long bytes(RoaringBitmap live, long droppedFrom, long droppedTo, long length) {
         if (droppedFrom <= droppedTo) {
-            int last = block((int) droppedTo);
-            for (int block = Math.max(0, block((int) droppedFrom)); block <= last; block++) {
-                long to = block + 1 < blocks ? Integer.toUnsignedLong(numbers[block + 1]) : 1L << Integer.SIZE;
-                lives[block] = (int) live.rangeCardinality(Integer.toUnsignedLong(numbers[block]), to);
-            }
+            count(live, Math.max(0, block((int) droppedFrom)), block((int) droppedTo));
         }
         long sum = 0;
         for (int block = 0; block < blocks; block++) {
             sum += (end(block, length) - positions[block]) * lives[block] / counts[block];
         }
         return sum;
+    }
+
+    /** In one pass: the bitmap would count all that comes before each block that it is asked about. */
+    private void count(RoaringBitmap live, int first, int last) {
+        PeekableIntIterator each = live.getIntIterator();
+        each.advanceIfNeeded(numbers[first]);
+        for (int block = first; block <= last; block++) {
+            long to = block + 1 < blocks ? Integer.toUnsignedLong(numbers[block + 1]) : Long.MAX_VALUE;
+            lives[block] = 0;
+            while (each.hasNext() && Integer.toUnsignedLong(each.peekNext()) < to) {
+                each.next();
+                lives[block]++;
+            }
+        }
     }
 }
