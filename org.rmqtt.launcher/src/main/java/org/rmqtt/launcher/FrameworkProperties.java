@@ -44,6 +44,7 @@ final class FrameworkProperties {
                 + "ch.qos.logback.classic.encoder;version=1.5.38,ch.qos.logback.core;version=1.5.38,"
                 + "ch.qos.logback.core.rolling;version=1.5.38,ch.qos.logback.core.recovery;version=1.5.38,"
                 + "ch.qos.logback.core.encoder;version=1.5.38,"
+                + "ch.qos.logback.core.filter;version=1.5.38,"
                 + "ch.qos.logback.core.spi;version=1.5.38,ch.qos.logback.core.util;version=1.5.38,"
                 + "com.electronwill.nightconfig.core;version=3.8.3,"
                 + "com.electronwill.nightconfig.core.io;version=3.8.3,"

@@ -84,6 +84,7 @@ public enum Counter {
     SESSION_ARRIVED("session.arrived"),
     HANDOVER_TIMEOUT("session.handover.timeout"),
     SUBSCRIBE_ACK_TIMEOUT("client.subscribe.ack.timeout"),
+    REPEATS_FORGOTTEN("cluster.repeats.forgotten"),
     RETAINED_REPLICATED("retained.replicated"),
     RETAINED_TOO_FAR_AHEAD("retained.refused.clock"),
     STATE_MISMATCH("cluster.state.mismatch"),

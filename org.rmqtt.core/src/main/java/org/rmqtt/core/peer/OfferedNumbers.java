@@ -6,6 +6,8 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.metrics.Counters;
 
 /**
  * The QoS 2 messages that have come to this node first as a repeat. The node where their publisher was before may only have stood still,
@@ -17,6 +19,11 @@ final class OfferedNumbers {
 
     private final Set<Long> numbers = ConcurrentHashMap.newKeySet();
     private final Queue<Long> oldestFirst = new ArrayDeque<>();
+    private final Counters counters;
+
+    OfferedNumbers(Counters counters) {
+        this.counters = counters;
+    }
 
     /** Notes a message that everybody here is about to get; false if that is so already. */
     synchronized boolean add(Message message) {
@@ -30,6 +37,7 @@ final class OfferedNumbers {
         oldestFirst.add(number);
         if (oldestFirst.size() > MAX) {
             numbers.remove(oldestFirst.poll());
+            counters.add(Counter.REPEATS_FORGOTTEN);
         }
         return true;
     }

@@ -67,7 +67,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final Map<Long, Long> absent = new ConcurrentHashMap<>();
     private final Map<Long, RecentNumbers> recent = new ConcurrentHashMap<>();
     private final WillNumbers wills = new WillNumbers();
-    private final OfferedNumbers offered = new OfferedNumbers();
+    private final OfferedNumbers offered;
     private final AppliedWaits waits = new AppliedWaits();
     private final AppliedReports reports = new AppliedReports(this::isSilent);
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
@@ -92,6 +92,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     public PeerHub(Routing routing, NodeDelivery nodeDelivery, List<SessionLoop> loops, Counters counters) {
         this.routing = routing;
         this.counters = counters;
+        this.offered = new OfferedNumbers(counters);
         this.lanes = new LaneSet[loops.size()];
         for (SessionLoop loop : loops) {
             lanes[loop.index()] = new LaneSet(nodeDelivery.on(loop), this, counters.page(loop.index()));

@@ -211,6 +211,7 @@ public final class LogSettings {
         Appender<ILoggingEvent> old = root.getAppender(name);
         if (fresh != null) {
             fresh.setName(name);
+            fresh.addFilter(new RatisNoise());
             fresh.start();
             root.addAppender(fresh);
         }
