@@ -208,10 +208,9 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
         }
     }
 
-    /** A will does at a primary that is no copy yet: the next one would not learn that the client has had it. */
+    /** A will does as QoS 2: a primary may have been replaced without knowing it, and the next one would send it again. */
     private boolean waitsForCopies() {
-        return (flags & 3) == QoS.EXACTLY_ONCE.value()
-                || message().origin().kind() == Origin.Kind.LASTWILL && inbox != null && !inbox.isSettled();
+        return (flags & 3) == QoS.EXACTLY_ONCE.value() || message().origin().kind() == Origin.Kind.LASTWILL;
     }
 
     private void count() {

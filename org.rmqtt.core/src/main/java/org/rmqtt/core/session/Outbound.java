@@ -135,7 +135,7 @@ public final class Outbound {
                 && queue.isEmpty()
                 && resend == null
                 && mayWrite(qos)
-                && !(isKept && (qos == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL))
+                && !(isKept && mayWaitToBeKept(message, qos))
                 && memory.admitsAtOnce(message, qos)
                 && takeToken();
         Kept kept = isKept ? keep(message, qos, retain, subscriptionIds, share) : null;
@@ -154,10 +154,17 @@ public final class Outbound {
         }
     }
 
+    private static boolean mayWaitToBeKept(Message message, QoS qos) {
+        return qos == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL;
+    }
+
     /** No message is written before an older one: what a crash leaves would come before what is sent again. */
     private Kept keep(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share) {
-        boolean defers =
-                connection != null && !isFinishing && held == null && qos == QoS.AT_LEAST_ONCE && queue.size() < SOON;
+        boolean defers = connection != null
+                && !isFinishing
+                && held == null
+                && !mayWaitToBeKept(message, qos)
+                && queue.size() < SOON;
         if (isDeferring && !defers) {
             session.context().delivery().keeping().journal().hasten();
         }

@@ -117,8 +117,30 @@ class ClusterPromisesTest {
                         .sum();
         brokers.setRoom(full, false);
         connect(subscriber, full);
-        Origin dead = new Origin(Origin.Kind.LASTWILL, 2, "dead", null, null);
-        new NodeRuntime(brokers.broker(2))
+        publishWill(2);
+        awaitWillAt(full);
+        connect(subscriber, 2);
+        brokers.setRoom(full, true);
+        expectWillOnce();
+    }
+
+    @Test
+    void aWillComesOnceToAClientWhoseNodeIsDeclaredDownUnawares() {
+        NodeRef life = net.ref(2);
+        net.lag(2);
+        net.mute(2, 1);
+        net.mute(2, 3);
+        publishWill(1);
+        awaitWillAt(2);
+        net.apply(new Command.NodeDown(life, 1));
+        net.heal(2);
+        connect(subscriber, 1);
+        expectWillOnce();
+    }
+
+    private void publishWill(long node) {
+        Origin dead = new Origin(Origin.Kind.LASTWILL, node, "dead", null, null);
+        new NodeRuntime(brokers.broker(node))
                 .publish(new Message(
                         "t",
                         "will#".getBytes(UTF_8),
@@ -127,7 +149,10 @@ class ClusterPromisesTest {
                         MessageProperties.NONE,
                         dead,
                         System.currentTimeMillis()));
-        NodeRuntime there = new NodeRuntime(brokers.broker(full));
+    }
+
+    private void awaitWillAt(long node) {
+        NodeRuntime there = new NodeRuntime(brokers.broker(node));
         until(
                 "it is there",
                 () -> !subscriber.taken().isEmpty()
@@ -137,8 +162,9 @@ class ClusterPromisesTest {
                                         .orElseThrow()
                                         .queueMessages()
                                 > 0);
-        connect(subscriber, 2);
-        brokers.setRoom(full, true);
+    }
+
+    private void expectWillOnce() {
         net.settle();
         publisher.publish("t", "later", QoS.EXACTLY_ONCE);
         until("the later one has come", () -> subscriber.taken().contains("later"));
