@@ -15,6 +15,7 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -68,6 +69,9 @@ class ClusterFaultsTest {
     private final List<String> story = new ArrayList<>();
     /** What a plug-in has read that runs on all nodes. */
     private final Queue<String> fed = new ConcurrentLinkedQueue<>();
+
+    /** Of the nodes that live. The loops of a killed one end one by one here, and the last may go on with a message left out. */
+    private final Map<Long, Feeds> reading = new ConcurrentHashMap<>();
 
     private TestBrokers brokers;
     private TestNet net;
@@ -163,9 +167,12 @@ class ClusterFaultsTest {
     private Feed feed(long node) {
         Feeds feeds = brokers.broker(node).feeds();
         feeds.begin();
+        reading.put(node, feeds);
         return feeds.feed(FeedSettings.of("feed", "#"), batch -> {
-            batch.messages().forEach(message -> fed.add(new String(message.payload(), UTF_8).split("#")[0]));
-            batch.acknowledge();
+            if (reading.get(node) == feeds) {
+                batch.messages().forEach(message -> fed.add(new String(message.payload(), UTF_8).split("#")[0]));
+                batch.acknowledge();
+            }
         });
     }
 
@@ -311,6 +318,7 @@ class ClusterFaultsTest {
                 client.lose(false);
             }
         });
+        some.forEach(reading::remove);
         brokers.kill(some);
         long unlucky = some.get(random.nextInt(some.size()));
         if (losesDisk && !net.hasOnlyCopy(unlucky)) {
