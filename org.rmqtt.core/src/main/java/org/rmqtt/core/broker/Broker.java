@@ -228,6 +228,10 @@ final class Broker implements AutoCloseable {
         return NettyLoops.waiting(loops);
     }
 
+    SessionRegistry registry() {
+        return registry;
+    }
+
     Counters counters() {
         return counters;
     }

@@ -276,6 +276,8 @@ public final class CopyLoop {
     private void confirm(long target, long applied, List<Sent> sent) {
         for (Sent each : sent) {
             LedInbox inbox = each.inbox();
+            // a new life of that node may have been sent what was for the one before, without all that precedes it
+            inbox.renew(target);
             // a copy that knows of a newer primary has left the change out
             boolean isLed = !inbox.hasEnded() && (inbox.isAlone() || link.term(inbox.clientId()) == inbox.term());
             if (isLed && inbox.stream(target) == each.stream()) {

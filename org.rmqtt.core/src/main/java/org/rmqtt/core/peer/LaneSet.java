@@ -244,7 +244,9 @@ public final class LaneSet implements Forwarder {
         if (peer != null) {
             OutLane lane = lanes.get(nodeId);
             if (lane == null || !lane.peer().equals(peer)) {
-                end(lanes, nodeId);
+                if (lane != null) {
+                    lane.end();
+                }
                 lane = newLane(peer, numbers + loop().index());
                 lanes.put(nodeId, lane);
             }
@@ -253,10 +255,11 @@ public final class LaneSet implements Forwarder {
         }
     }
 
-    private static void end(Map<Long, OutLane> lanes, long nodeId) {
-        OutLane old = lanes.remove(nodeId);
-        if (old != null) {
-            old.end();
+    /** A task that was due before this loop heard of the end of a life may have begun a lane to the next one, which stays. */
+    private static void end(Map<Long, OutLane> lanes, NodeRef gone) {
+        OutLane lane = lanes.get(gone.id());
+        if (lane != null && lane.peer().incarnation() <= gone.incarnation()) {
+            lanes.remove(gone.id()).end();
         }
     }
 
@@ -558,8 +561,8 @@ public final class LaneSet implements Forwarder {
             return;
         }
         in.values().stream().filter(lane -> lane.node() == gone.id()).forEach(InLane::drop);
-        end(copies, gone.id());
-        end(contents, gone.id());
+        end(copies, gone);
+        end(contents, gone);
         rerouting.giveAgain(kept.takeOf(gone));
         OutLane lane = ending.remove(gone.id());
         if (lane != null) {

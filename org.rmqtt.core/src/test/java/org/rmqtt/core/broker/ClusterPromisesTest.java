@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.core.cluster.TestNet.until;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -19,6 +20,7 @@ import org.rmqtt.api.security.Verdict;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.plugin.TestHooks;
+import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -169,6 +171,38 @@ class ClusterPromisesTest {
         publisher.publish("t", "later", QoS.EXACTLY_ONCE);
         until("the later one has come", () -> subscriber.taken().contains("later"));
         assertThat(subscriber.taken()).containsExactlyInAnyOrder("will", "later");
+    }
+
+    @Test
+    void aCopyIsFilledByALoopThatSeesTheNewLifeOfItsNodeBeforeItHearsOfTheEndOfTheOldOne() {
+        long second = inState("subscriber").inbox().copies().stream()
+                .filter(node -> node != 2)
+                .findFirst()
+                .orElseThrow();
+        Session session = brokers.broker(2).registry().get("subscriber");
+        CompletableFuture<Void> changed = new CompletableFuture<>();
+        CompletableFuture<Void> isBack = new CompletableFuture<>();
+        CompletableFuture<Void> kept = new CompletableFuture<>();
+        net.lag(2);
+        session.loop().execute(() -> {
+            session.records().unreleased(1);
+            session.records().whenKept(() -> kept.complete(null));
+            changed.complete(null);
+            isBack.join();
+        });
+        changed.join();
+        try {
+            brokers.kill(List.of(second));
+            brokers.start(second);
+            net.wake(2, () -> {}, false);
+            // or the copy would be left out
+            net.hold(2);
+        } finally {
+            isBack.complete(null);
+        }
+
+        until("both copies have it", kept::isDone);
+        net.goOn(2);
     }
 
     @Test
