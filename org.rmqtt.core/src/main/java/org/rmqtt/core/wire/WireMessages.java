@@ -16,6 +16,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.wire.FilterProto;
+import org.rmqtt.wire.MessageProto;
 import org.rmqtt.wire.OriginProto;
 import org.rmqtt.wire.PropertiesProto;
 import org.rmqtt.wire.UserPropertyProto;
@@ -53,7 +54,16 @@ public final class WireMessages {
      */
     public static Message decode(ByteString bytes, UnaryOperator<Origin> origins)
             throws InvalidProtocolBufferException {
-        return MessageReader.read(bytes, origins);
+        MessageProto proto = MessageProto.parseFrom(bytes);
+        return new Message(
+                proto.getTopic(),
+                proto.getPayload().toByteArray(),
+                QoS.of(proto.getQos()),
+                proto.getRetain(),
+                proto.hasProperties() ? decode(proto.getProperties()) : MessageProperties.NONE,
+                origins.apply(decode(proto.getOrigin())),
+                proto.getCreatedMillis(),
+                proto.getNumber());
     }
 
     /** An origin. */
