@@ -124,7 +124,7 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
             run();
         } else {
             count();
-            if (waitsForCopies()) {
+            if (waitsForCopies(message(), qos())) {
                 inbox.whenKept(this);
             }
         }
@@ -209,8 +209,8 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
     }
 
     /** A will does as QoS 2: a primary may have been replaced without knowing it, and the next one would send it again. */
-    private boolean waitsForCopies() {
-        return (flags & 3) == QoS.EXACTLY_ONCE.value() || message().origin().kind() == Origin.Kind.LASTWILL;
+    public static boolean waitsForCopies(Message message, QoS qos) {
+        return qos == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL;
     }
 
     private void count() {
@@ -222,7 +222,7 @@ public final class CopiedEntry implements Kept, LoopJournal.Pending, JournalReco
 
     @Override
     public boolean maySend(Runnable otherwise) {
-        if (isKept || !waitsForCopies()) {
+        if (isKept || !waitsForCopies(message(), qos())) {
             return true;
         }
         whenKept = otherwise;

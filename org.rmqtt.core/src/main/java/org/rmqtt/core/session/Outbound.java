@@ -11,7 +11,6 @@ import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -135,7 +134,7 @@ public final class Outbound {
                 && queue.isEmpty()
                 && resend == null
                 && mayWrite(qos)
-                && !(isKept && mayWaitToBeKept(message, qos))
+                && !(isKept && CopiedEntry.waitsForCopies(message, qos))
                 && memory.admitsAtOnce(message, qos)
                 && takeToken();
         Kept kept = isKept ? keep(message, qos, retain, subscriptionIds, share) : null;
@@ -154,16 +153,12 @@ public final class Outbound {
         }
     }
 
-    private static boolean mayWaitToBeKept(Message message, QoS qos) {
-        return qos == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL;
-    }
-
     /** No message is written before an older one: what a crash leaves would come before what is sent again. */
     private Kept keep(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share) {
         boolean defers = connection != null
                 && !isFinishing
                 && held == null
-                && !mayWaitToBeKept(message, qos)
+                && !CopiedEntry.waitsForCopies(message, qos)
                 && queue.size() < SOON;
         if (isDeferring && !defers) {
             session.context().delivery().keeping().journal().hasten();
