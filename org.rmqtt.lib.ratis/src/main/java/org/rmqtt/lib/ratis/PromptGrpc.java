@@ -13,10 +13,11 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Ratis on gRPC, with four differences.
+ * Ratis on gRPC, with five differences.
  *
  * <ul>
  *   <li>A follower that has all entries is told at once, by an append without entries (Raft §5.3), that the last one is
@@ -26,6 +27,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *       itself sends each at once, with a reply, a sync and several thread switches for each.
  *   <li>Requests are worked on by the thread that has read them, one of a group that does nothing else.
  *   <li>A server takes only what is meant for it, not for another one that was at its address ({@link OwnRequests}).
+ *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
  * </ul>
  *
  * <p>Its name is the value of {@code raft.rpc.type}; {@code raft.server.log.log-metadata.enabled} is to be false then.
@@ -45,6 +47,20 @@ public final class PromptGrpc implements RpcType {
     @Override
     public RpcFactory newFactory(Parameters parameters) {
         return new Factory(parameters);
+    }
+
+    /**
+     * A request that names no entry before its own proves nothing beyond these (Raft §5.3). A follower of Ratis would commit
+     * one more: by a heartbeat its entry 0, even one of a leader that was soon replaced, and then refuse the right one for good.
+     */
+    static AppendEntriesRequestProto withProvenCommit(AppendEntriesRequestProto request) {
+        int entries = request.getEntriesCount();
+        long proven = entries == 0
+                ? RaftLog.INVALID_LOG_INDEX
+                : request.getEntries(entries - 1).getIndex();
+        return request.hasPreviousLog() || request.getLeaderCommit() <= proven
+                ? request
+                : request.toBuilder().setLeaderCommit(proven).build();
     }
 
     private static final class Factory extends GrpcFactory {
@@ -109,10 +125,11 @@ public final class PromptGrpc implements RpcType {
             // what is not acknowledged yet may still be refused; its acknowledgement brings us here again
             boolean hasAll = !hasAppendEntries() && !hasPendingDataRequests();
             AppendEntriesRequestProto request = super.newAppendEntriesRequest(callId, heartbeat || news && hasAll);
-            if (request != null) {
-                told = Math.max(told, request.getLeaderCommit());
+            if (request == null) {
+                return null;
             }
-            return request;
+            told = Math.max(told, request.getLeaderCommit());
+            return withProvenCommit(request);
         }
     }
 }
