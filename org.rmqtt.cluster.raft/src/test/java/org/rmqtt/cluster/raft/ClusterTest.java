@@ -98,9 +98,15 @@ class ClusterTest {
 
     @Test
     void aCommandThatIsRepeatedTwiceOutlivesALeaderThatCannotBeReached() {
-        try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
-            Member leader = cluster.leader();
-            Member follower = cluster.follower();
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.extra.put("leader__id", 1);
+            Member leader = cluster.start(1);
+            cluster.start(2);
+            // each try lasts for the longest election time-out of its node: here for several elections of the others
+            cluster.extra.put("raft_max__election__tick", 100);
+            Member follower = cluster.start(3);
+            cluster.awaitLogs();
+            Wait.until("node 1 leads", () -> follower.node.status().leaderId() == leader.id);
             ((PeerNetworkFactory.Handle) leader.network).close();
             AtomicInteger givenUp = new AtomicInteger();
             submit(follower, "a", 3, givenUp);

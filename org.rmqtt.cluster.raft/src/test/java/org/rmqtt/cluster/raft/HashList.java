@@ -7,13 +7,20 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.cluster.StateMachine;
 
-/** A state machine: the list of all commands and a hash over them in their order. */
+/**
+ * A state machine: the list of all commands and a hash over them in their order. Of several {@linkplain #attempt attempts}
+ * at one command it takes the first that comes; one attempt that is applied twice is in the list twice.
+ */
 final class HashList implements StateMachine {
+    private static final String ATTEMPT = "\0";
+
     /** What the level of the state is said to be, and the highest one that is known. */
     volatile int level = 1;
 
@@ -25,11 +32,21 @@ final class HashList implements StateMachine {
     volatile Runnable beforeWrite = () -> {};
 
     private final AtomicInteger writes = new AtomicInteger();
-    private List<byte[]> commands = new ArrayList<>();
+    private final List<byte[]> commands = new ArrayList<>();
+    private final Map<String, byte[]> firstAttempts = new HashMap<>();
     private long hash;
     private int restores;
     private int resets;
     private long lastTaken;
+
+    /** A command as it is submitted for the nth time. */
+    static byte[] attempt(String command, int number) {
+        return (command + ATTEMPT + number).getBytes();
+    }
+
+    private static String text(byte[] command) {
+        return new String(command).split(ATTEMPT, 2)[0];
+    }
 
     static void await(CountDownLatch latch) {
         try {
@@ -50,8 +67,20 @@ final class HashList implements StateMachine {
         if (Arrays.equals(command, new byte[] {13})) {
             throw new IllegalStateException("thirteen breaks the state");
         }
-        commands.add(command);
-        hash = 31 * hash + Arrays.hashCode(command);
+        add(command);
+    }
+
+    private void add(byte[] command) {
+        if (Arrays.equals(command, firstAttempts.computeIfAbsent(text(command), text -> command))) {
+            commands.add(command);
+            hash = 31 * hash + Arrays.hashCode(command);
+        }
+    }
+
+    private void clear() {
+        commands.clear();
+        firstAttempts.clear();
+        hash = 0;
     }
 
     @Override
@@ -95,16 +124,14 @@ final class HashList implements StateMachine {
         for (int count = data.readInt(); count > 0; count--) {
             read.add(data.readNBytes(data.readInt()));
         }
-        commands = read;
-        hash = 0;
-        read.forEach(command -> hash = 31 * hash + Arrays.hashCode(command));
+        clear();
+        read.forEach(this::add);
         restores++;
     }
 
     @Override
     public synchronized void reset() {
-        commands = new ArrayList<>();
-        hash = 0;
+        clear();
         resets++;
     }
 
@@ -145,7 +172,11 @@ final class HashList implements StateMachine {
         return resets;
     }
 
+    synchronized boolean has(String command) {
+        return firstAttempts.containsKey(command);
+    }
+
     synchronized List<String> texts() {
-        return commands.stream().map(String::new).toList();
+        return commands.stream().map(HashList::text).toList();
     }
 }

@@ -80,15 +80,16 @@ final class Member implements Services, AutoCloseable {
         return node.status().isLeader();
     }
 
-    /** Submits and waits until this member has applied it, again if it fails. */
+    /** Submits a new command, again if it fails, and waits until this member has applied it. It counts once. */
     void commit(String command) {
-        long before = state.applied();
-        AtomicInteger failures = new AtomicInteger(1);
+        AtomicInteger attempts = new AtomicInteger();
+        AtomicInteger failures = new AtomicInteger();
         Wait.until("node " + id + " commits " + command, () -> {
-            if (failures.getAndSet(0) > 0) {
-                log.submit(command.getBytes(), failure -> failures.incrementAndGet());
+            if (failures.get() == attempts.get()) {
+                log.submit(
+                        HashList.attempt(command, attempts.incrementAndGet()), failure -> failures.incrementAndGet());
             }
-            return state.applied() > before && state.texts().contains(command);
+            return state.has(command);
         });
     }
 

@@ -25,12 +25,15 @@ class RepairTest {
             Member member = cluster.get(1);
             member.commit("a");
             CommandLog log = member.log;
+            long term = log.status().term();
             cluster.extra.put("raft_pre__vote", false);
             member.update(cluster.keys());
             member.commit("b");
+            Wait.until("another server runs", () -> log.status().term() > term);
+            member.commit("c");
             assertThat(member.log).isSameAs(log);
             assertThat(member.offers).containsExactly("network", "log");
-            assertThat(member.state.texts()).containsExactly("a", "b");
+            assertThat(member.state.texts()).containsExactly("a", "b", "c");
             assertThat(member.state.resets() + member.state.restores()).isEqualTo(1);
         }
     }

@@ -51,11 +51,6 @@ final class Forwarding {
         this.networks = networks;
     }
 
-    /** Whether a question waits for its answer. */
-    boolean isWaiting() {
-        return !asked.isDone();
-    }
-
     /**
      * Sends commands to the node that leads.
      *

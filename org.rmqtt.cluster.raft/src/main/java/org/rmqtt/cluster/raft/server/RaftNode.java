@@ -256,18 +256,6 @@ public final class RaftNode implements AutoCloseable {
         return Message.valueOf(UnsafeByteOperations.unsafeWrap(bytes));
     }
 
-    /**
-     * What becomes of an entry that was to be appended.
-     *
-     * @param place its place in the log, or null if it has none
-     * @param reply completes when it is committed and applied
-     */
-    record Appended(TermIndex place, CompletableFuture<RaftClientReply> reply) {
-        boolean isIn(long term) {
-            return place != null && place.getTerm() == term;
-        }
-    }
-
     /** Appends to the own log as the leader; returns when the entry has its place. One at a time. */
     Appended append(byte[] entry) {
         RaftClientRequest request = request()

@@ -233,7 +233,7 @@ public final class Submitter implements AutoCloseable {
             return false;
         }
         boolean isFull = queue.commands() >= now.batch() * FULL;
-        return route.way == Way.LEADER ? !forwarding.isWaiting() : isFull && entries < MOST_ENTRIES;
+        return route.way == Way.LEADER ? underWay.allHavePlaces() : isFull && entries < MOST_ENTRIES;
     }
 
     private void send(Route route, List<Waiting> batch) {
@@ -250,8 +250,8 @@ public final class Submitter implements AutoCloseable {
     }
 
     private void append(RaftNode current, UnderWay.Sent entry, byte[] bytes) {
-        RaftNode.Appended appended = current.append(Batch.pack(bytes));
-        if (Replies.isRefusedBeforeAppend(appended.reply())) {
+        Appended appended = current.append(Batch.pack(bytes));
+        if (appended.isRefused()) {
             entry.outcome.complete(Outcome.NOT_APPENDED);
             return;
         }
@@ -268,7 +268,7 @@ public final class Submitter implements AutoCloseable {
     }
 
     /** Its index means nothing to who has asked if it is one of another term. */
-    private void answer(Waiting proposal, RaftNode.Appended appended) {
+    private void answer(Waiting proposal, Appended appended) {
         if (appended.isIn(proposal.term())) {
             proposal.place().complete(appended.place().getIndex());
         } else {

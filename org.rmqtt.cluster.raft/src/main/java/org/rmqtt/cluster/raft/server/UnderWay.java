@@ -50,6 +50,14 @@ final class UnderWay {
         return ownWithoutPlace < workers && own < IN_TURN * workers;
     }
 
+    /**
+     * Whether all commands of this node are in the leader's log, so that the next ones cannot overtake them. That the leader
+     * has answered is not enough: the answer may be a refusal that is not noted here yet.
+     */
+    synchronized boolean allHavePlaces() {
+        return ownWithoutPlace == 0 && cameBack == 0;
+    }
+
     /** How many entries there are. */
     synchronized int entries() {
         return sent.size();

@@ -75,6 +75,17 @@ class UnderWayTest {
     }
 
     @Test
+    void whatIsRefusedNeverSeemsToHaveAPlace() {
+        underWay.placed(added(1));
+        assertThat(underWay.allHavePlaces()).isTrue();
+        Sent refused = added(1);
+        refused.outcome.complete(Outcome.NOT_APPENDED);
+        assertThat(underWay.allHavePlaces()).isFalse();
+        underWay.comeBack(refused);
+        assertThat(underWay.allHavePlaces()).isFalse();
+    }
+
+    @Test
     void nothingComesBackAfterTheEnd() {
         Sent first = added(1);
         Sent second = added(2);

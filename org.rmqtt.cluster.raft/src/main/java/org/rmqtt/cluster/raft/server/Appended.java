@@ -5,27 +5,32 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.exceptions.LeaderNotReadyException;
 import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.protocol.exceptions.NotLeaderException;
-import org.apache.ratis.protocol.exceptions.RaftException;
 import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.protocol.exceptions.ServerNotReadyException;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.util.JavaUtils;
 
-/** Reads what a reply proves. */
-final class Replies {
-    private Replies() {}
+/**
+ * What becomes of an entry that was to be appended.
+ *
+ * @param place its place in the log, or null if it has none
+ * @param reply completes when it is committed and applied
+ */
+record Appended(TermIndex place, CompletableFuture<RaftClientReply> reply) {
+    boolean isIn(long term) {
+        return place != null && place.getTerm() == term;
+    }
 
     /**
-     * Whether an entry was refused without getting a place in the log. Only a reply that is there as soon as the call
-     * returns proves that: the same exception later is what a leader that loses its office says of entries that it did
-     * append.
+     * Whether it is not in the log and never will be. The reply alone does not prove that, however early it is there: a
+     * leader that closes or loses its office says the same of entries that it did append.
      */
-    static boolean isRefusedBeforeAppend(CompletableFuture<RaftClientReply> reply) {
-        if (!reply.isDone()) {
+    boolean isRefused() {
+        if (place != null || !reply.isDone()) {
             return false;
         }
         try {
-            RaftException exception = reply.join().getException();
-            return isRefusal(exception);
+            return isRefusal(reply.join().getException());
         } catch (RuntimeException e) {
             return isRefusal(JavaUtils.unwrapCompletionException(e));
         }
