@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -119,6 +120,18 @@ class HotDeployIT {
             Files.delete(deployed);
             broker.awaitLine(mark, line -> line.contains("template plug-in ends"));
             publishUntil(client, "no/way", 0x10);
+        }
+    }
+
+    /** The framework stops the bundle with the highest number first. */
+    @Test
+    void whatTakesInMessagesEndsBeforeWhatKeepsThem() throws Exception {
+        List<String> names = broker.command("lb -s org.rmqtt", "shell", "--data-dir", "data")
+                .lines()
+                .map(line -> line.replaceFirst(".*\\|org\\.rmqtt\\.(\\S+) .*", "$1"))
+                .toList();
+        for (String early : List.of("cluster.raft", "cluster.broadcast", "bridge.mqtt", "http.api")) {
+            assertThat(names).containsSubsequence("core", "session.storage", "session.storage.redis", early);
         }
     }
 

@@ -6,7 +6,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Dictionary;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.jar.Attributes;
+import java.util.jar.JarFile;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -41,6 +46,9 @@ final class Installation {
 
     /** What only a plug-in uses: the way to other nodes. */
     private static final List<String> FOR_PLUGINS = List.of("org.rmqtt.cluster.");
+
+    /** What keeps sessions, in files or in Redis. */
+    private static final String STORAGE = "org.rmqtt.session.storage";
 
     /** A bundle with this manifest header is a plug-in: it is installed, and started only when somebody wants it. */
     static final String PLUGIN_HEADER = "RMQTT-Plugin";
@@ -83,7 +91,7 @@ final class Installation {
                     .forEach(file -> (all || first.contains(file.getFileName().toString()) ? now : rest).add(file));
         }
         classes = new SeenClasses(context, !known, Boolean.getBoolean(ARCHIVES));
-        List<Bundle> installed = install(now);
+        List<Bundle> installed = install(all ? pluginsLast(now) : now);
         loading = new FirstClasses(store, installed).begin();
         start(installed);
     }
@@ -91,7 +99,7 @@ final class Installation {
     /** Installs all others, once. */
     synchronized void installRest() throws BundleException {
         if (!rest.isEmpty()) {
-            List<Path> now = List.copyOf(rest);
+            List<Path> now = pluginsLast(rest);
             rest.clear();
             start(install(now));
         }
@@ -117,6 +125,29 @@ final class Installation {
     /** Before the bundles go. The framework says so only after all that clients need has been installed. */
     void end() throws InterruptedException {
         loading.end();
+    }
+
+    /**
+     * Bundles stop in the opposite order of their installation. A cluster, a bridge or an API that outlived the storage of sessions would
+     * acknowledge messages that nothing keeps.
+     */
+    private static List<Path> pluginsLast(List<Path> jars) {
+        Map<Boolean, List<Path>> late = jars.stream().collect(Collectors.partitioningBy(Installation::stopsEarly));
+        return Stream.concat(late.get(false).stream(), late.get(true).stream()).toList();
+    }
+
+    private static boolean stopsEarly(Path jar) {
+        String name = jar.getFileName().toString();
+        if (!name.startsWith("org.rmqtt.") || name.startsWith(STORAGE)) {
+            return false;
+        }
+        try (JarFile file = new JarFile(jar.toFile(), false)) {
+            Attributes headers = file.getManifest().getMainAttributes();
+            return headers.getValue(PLUGIN_HEADER) != null && headers.getValue(FIRST_HEADER) == null;
+        } catch (IOException e) {
+            // the framework says what is wrong with it
+            return false;
+        }
     }
 
     private List<Bundle> install(List<Path> jars) throws BundleException {
