@@ -21,9 +21,11 @@
     <!-- the launcher of 7.1.0 sets a security policy, which Java 24 and later refuse -->
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
-    <test.timeout.seconds>1200</test.timeout.seconds>
-    <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</argLine>
+    <!-- against hangs: the end-to-end tests take 15 minutes on two cores, and over 20 if others use these too -->
+    <test.timeout.seconds>2400</test.timeout.seconds>
+    <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon;
+         and what a test starts at once is to run at once, whatever the Java release and the number of processors -->
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
     <!-- -Djacoco.skip=false measures what the unit tests cover -->
     <jacoco.skip>true</jacoco.skip>
 

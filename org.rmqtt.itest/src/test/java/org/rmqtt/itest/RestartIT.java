@@ -128,7 +128,8 @@ class RestartIT {
             publisher.retain("kept/b", end);
             publisher.retain("kept/b", "");
             publisher.publish("all/waiting", end, 2);
-            publisher.publish("$delayed/1/all/late", end, 1);
+            // it may come due as the process is killed, and comes twice then with QoS 1
+            publisher.publish("$delayed/1/all/late", end, 2);
             publisher.publish("$delayed/3600/all/much/later", end, 1);
         }
         if (Tools.hasMosquitto()) {

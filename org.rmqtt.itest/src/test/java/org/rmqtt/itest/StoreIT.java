@@ -42,7 +42,8 @@ class StoreIT {
         try (Client publisher = Client.clean("publisher", port)) {
             publisher.publish("all/one", "1", 1);
             publisher.publish("all/two", "2", 2);
-            publisher.publish("$delayed/1/all/late", "3", 1);
+            // it may come due during a back-up, which has it twice then with QoS 1
+            publisher.publish("$delayed/1/all/late", "3", 2);
             publisher.retain("kept", "4");
         }
     }

@@ -38,6 +38,17 @@ public interface StateMachine {
     /** Forgets everything: the state is as before the first command. */
     void reset();
 
+    /**
+     * A log that ends says how far it has come, in words of its own. So its next version goes on with the state as it is, and the
+     * node keeps its place in the cluster.
+     */
+    default void leaveBookmark(String text) {}
+
+    /** What the log before has left, once; an empty text if the state is to be {@linkplain #restore restored}. */
+    default String takeBookmark() {
+        return "";
+    }
+
     /** How many commands have been applied since the first one of the log; any thread. */
     long applied();
 

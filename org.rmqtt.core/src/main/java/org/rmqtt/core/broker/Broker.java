@@ -22,6 +22,7 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.PublisherHold;
 import org.rmqtt.core.cluster.Views;
+import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -29,6 +30,7 @@ import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.feed.Feeds;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptClients;
 import org.rmqtt.core.keep.KeptDelayed;
@@ -88,6 +90,7 @@ final class Broker implements AutoCloseable {
     private final Keeper keeper;
     private final Feeds feeds;
     private final BroadcastNode broadcast;
+    private final Passage passage = new Passage();
     private volatile boolean closed;
 
     Broker(long nodeId, SessionLoops sessionLoops) {
@@ -99,7 +102,7 @@ final class Broker implements AutoCloseable {
         memory.notices().countIn(counters);
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
         nodeDelivery = new NodeDelivery(loops, routing, memory);
-        delayed = new DelayedMessages(loops.get(0), this::publishDelayed, memory);
+        delayed = new DelayedMessages(loops.get(0), this::publishDelayed, memory, passage);
         LogSwitch log =
                 new LogSwitch(this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide();
@@ -144,12 +147,14 @@ final class Broker implements AutoCloseable {
             feeds.poke();
             broadcast.moved();
         });
-        keeper = new Keeper(List.of(
-                keptClients,
-                new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),
-                inboxes,
-                keptRetained,
-                new KeptDelayed(delayed)));
+        keeper = new Keeper(
+                List.of(
+                        keptClients,
+                        new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),
+                        inboxes,
+                        keptRetained,
+                        new KeptDelayed(delayed)),
+                passage);
         connections.forEach(LoopConnections::start);
         loops.get(0).schedule(this::sweep, SWEEP_SECONDS, TimeUnit.SECONDS);
         loops.get(0).schedule(this::sample, SAMPLE_SECONDS, TimeUnit.SECONDS);
@@ -169,9 +174,9 @@ final class Broker implements AutoCloseable {
     }
 
     /** A session of another node may have left its will to this one. */
-    private SessionWills willsOf(String clientId) {
+    private KeptWills willsOf(String clientId) {
         Session session = registry.get(clientId);
-        return new SessionWills(session == null ? shell(clientId) : session);
+        return new KeptWills(new SessionWills(session == null ? shell(clientId) : session), keptClients, passage);
     }
 
     private void sample() {
@@ -197,8 +202,12 @@ final class Broker implements AutoCloseable {
         return contexts.get(0).route(message, 0);
     }
 
-    private void publishDelayed(Message message, Runnable whenAccepted) {
-        Ticket ticket = route(message).ticket();
+    private void publishDelayed(Message message, Runnable dropRecord, Runnable whenAccepted) {
+        // any number of later ones may have overtaken it
+        Message alone = MessageNumbers.isOnce(message)
+                ? message.withNumber(MessageNumbers.inOwnRow(message.number()))
+                : message;
+        Ticket ticket = contexts.get(0).routeKept(alone, dropRecord).ticket();
         if (ticket == null) {
             whenAccepted.run();
         } else {

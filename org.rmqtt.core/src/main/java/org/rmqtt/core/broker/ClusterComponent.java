@@ -19,7 +19,6 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterSettings;
-import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.peer.PeerSettings;
 
 /** Binds the running broker to the terms, the log and the network of a cluster as they come and go. */
@@ -30,15 +29,16 @@ import org.rmqtt.core.peer.PeerSettings;
         configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class ClusterComponent {
     private final Cluster cluster;
-    private final Feeds feeds;
+    private final LogBinding logs;
     private final BundleContext context;
     private final SynchronousBundleListener ending = this::onBundle;
+    private volatile PeerNetwork network;
 
     /** The services are bound afterwards. */
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context) {
         this.cluster = holder.broker().cluster();
-        this.feeds = holder.broker().feeds();
+        this.logs = new LogBinding(cluster, holder.broker().feeds());
         this.context = context;
         context.addBundleListener(ending);
     }
@@ -53,6 +53,7 @@ public final class ClusterComponent {
     @Deactivate
     void deactivate() {
         context.removeBundleListener(ending);
+        logs.close();
     }
 
     /** References are bound in the order of their names, so the terms come before the log and the network. */
@@ -93,11 +94,13 @@ public final class ClusterComponent {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY,
             target = "(!(" + Broadcast.NETWORK + "=*))")
-    void setNetwork(PeerNetwork network) {
-        cluster.setNetwork(network);
+    void setNetwork(PeerNetwork newNetwork) {
+        network = newNetwork;
+        cluster.setNetwork(newNetwork);
     }
 
-    void unsetNetwork(PeerNetwork network) {
+    void unsetNetwork(PeerNetwork oldNetwork) {
+        network = null;
         cluster.setNetwork(null);
     }
 
@@ -106,7 +109,7 @@ public final class ClusterComponent {
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
     void setLog(CommandLog log) {
-        cluster.setLog(log);
+        logs.bind(log);
     }
 
     /** The log works until this returns. */
@@ -114,7 +117,7 @@ public final class ClusterComponent {
         if (context.getBundle(0).getState() == Bundle.STOPPING) {
             cluster.unsetLog(log, true);
         } else {
-            feeds.leave(() -> cluster.unsetLog(log, false));
+            logs.unbind(log, network);
         }
     }
 }

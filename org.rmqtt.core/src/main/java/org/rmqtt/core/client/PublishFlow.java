@@ -71,8 +71,11 @@ final class PublishFlow {
 
     /** A message on its way, with what of its packet decides the acknowledgement. */
     private record Incoming(Message message, QoS qos, int packetId, long delaySeconds) {
+        /** The number stays, whatever a plug-in says: repeats are known by it. */
         Incoming with(Message replacement) {
-            return new Incoming(replacement, qos, packetId, delaySeconds);
+            Message numbered =
+                    replacement.number() == message.number() ? replacement : replacement.withNumber(message.number());
+            return new Incoming(numbered, qos, packetId, delaySeconds);
         }
     }
 
@@ -113,7 +116,7 @@ final class PublishFlow {
                 context.counters().add(Counter.PUBLISH_DUPLICATE);
                 long number = session.records().numberToOffer(packet.packetId());
                 if (number == 0) {
-                    repeated(null, packet.packetId());
+                    repeated(null, packet.packetId(), NOW);
                 } else {
                     // nothing says that it is the message that was allowed before
                     receive(message(packet, number), packet.packetId());
@@ -167,22 +170,28 @@ final class PublishFlow {
     }
 
     /** A message has come again that has not been released; null if everybody has it. */
-    private void repeated(Message message, int packetId) {
+    private void repeated(Message message, int packetId, long delaySeconds) {
         if (session.hasCopies()) {
             order = order == null ? new PublishOrder(client) : order;
             // what the connection before has brought may still wait to be routed
-            session.records().whenKept(order.add(() -> answerAgain(message, packetId)));
+            session.records().whenKept(order.add(() -> answerAgain(message, packetId, delaySeconds)));
         } else {
-            answerAgain(message, packetId);
+            answerAgain(message, packetId, delaySeconds);
         }
     }
 
-    private void answerAgain(Message message, int packetId) {
+    private void answerAgain(Message message, int packetId, long delaySeconds) {
         if (acknowledgements.awaits(packetId) || session.isEnded()) {
             return;
         }
         // also for a connection that is gone: what it has brought behind this one is routed too
         long number = session.records().numberToOffer(packetId);
+        if (number != 0
+                && delaySeconds != NOW
+                && holdBack(message.withNumber(number), QoS.EXACTLY_ONCE, packetId, delaySeconds)) {
+            // the node that has had it before may have died before it was written
+            return;
+        }
         if (message != null && number != 0 && message.qos() != QoS.EXACTLY_ONCE) {
             // an interceptor has said that it may come twice
             routeNow(message, QoS.EXACTLY_ONCE, packetId);
@@ -197,8 +206,12 @@ final class PublishFlow {
                     null,
                     message.retain() ? keeping.awaitJournal(ticket) : ticket);
         } else {
+            // a delayed one is taken before it is written
             session.records()
-                    .whenTaken(packetId, () -> acknowledge(QoS.EXACTLY_ONCE, packetId, ReasonCode.SUCCESS, null, null));
+                    .whenTaken(
+                            packetId,
+                            () -> acknowledge(
+                                    QoS.EXACTLY_ONCE, packetId, ReasonCode.SUCCESS, null, keeping.awaitJournal(null)));
         }
     }
 
@@ -363,7 +376,7 @@ final class PublishFlow {
             return;
         }
         if (qos == QoS.EXACTLY_ONCE && session.unreleased().contains(packetId)) {
-            repeated(message, packetId);
+            repeated(message, packetId, delaySeconds);
             return;
         }
         if (qos != QoS.AT_MOST_ONCE && !keeping.hasRoom()) {
@@ -409,14 +422,17 @@ final class PublishFlow {
     private void route(Message message, QoS qos, int packetId) {
         if (qos != QoS.EXACTLY_ONCE && (order == null || order.isEmpty())) {
             routeNow(message, qos, packetId);
-        } else if (qos != QoS.EXACTLY_ONCE) {
-            order.add(() -> routeNow(message, qos, packetId)).run();
         } else {
-            order = order == null ? new PublishOrder(client) : order;
-            PublishOrder.Place place = order.add(() -> routeNow(message, qos, packetId));
-            if (session.records().receive(message, packetId, place)) {
-                place.run();
-            }
+            inOrder(message, qos, packetId, () -> routeNow(message, qos, packetId));
+        }
+    }
+
+    /** Goes on with a message behind those that wait; with QoS 2 its packet identifier is kept first. */
+    private void inOrder(Message message, QoS qos, int packetId, Runnable goOn) {
+        order = order == null ? new PublishOrder(client) : order;
+        PublishOrder.Place place = order.add(goOn);
+        if (qos != QoS.EXACTLY_ONCE || session.records().receive(message, packetId, place)) {
+            place.run();
         }
     }
 
@@ -459,24 +475,50 @@ final class PublishFlow {
                         TimeUnit.MILLISECONDS);
     }
 
+    // ---- delayed messages
+
     private void delay(Message message, QoS qos, int packetId, long seconds) {
-        // it leaves the row of its connection
-        Message later = message.withNumber(context.delivery().nextNumber());
-        DelayedMessages.Outcome outcome = context.services().delayed().add(later, seconds);
-        if (outcome == DelayedMessages.Outcome.PUBLISH_NOW) {
+        if (session.hasCopies()) {
+            inOrder(message, qos, packetId, () -> {
+                if (!holdBack(message, qos, packetId, seconds)) {
+                    routeNow(message, qos, packetId);
+                }
+            });
+        } else if (!holdBack(message, qos, packetId, seconds)) {
             route(message, qos, packetId);
-        } else if (outcome == DelayedMessages.Outcome.REFUSED) {
+        }
+    }
+
+    /** Lets a message wait for its time, or refuses it; false if it is to be routed at once instead. */
+    private boolean holdBack(Message message, QoS qos, int packetId, long seconds) {
+        boolean isInCopies = qos == QoS.EXACTLY_ONCE && session.hasCopies();
+        // with the number that the copies have, it is known again if another node takes it, too
+        Message later =
+                isInCopies ? message : message.withNumber(context.delivery().nextNumber());
+        Runnable withIt =
+                qos == QoS.EXACTLY_ONCE && !isInCopies ? () -> session.records().unreleased(packetId) : null;
+        DelayedMessages.Outcome outcome = context.services().delayed().add(later, seconds, withIt);
+        if (outcome == DelayedMessages.Outcome.REFUSED) {
             context.counters().add(Counter.DELAYED_REFUSED);
             refuse(
                     new Incoming(message, qos, packetId, seconds),
                     ReasonCode.QUOTA_EXCEEDED,
                     "too many delayed messages wait");
-        } else {
+        } else if (outcome == DelayedMessages.Outcome.WAITS) {
             context.counters().add(Counter.DELAYED);
-            if (qos == QoS.EXACTLY_ONCE) {
-                session.records().unreleased(packetId);
+            if (isInCopies) {
+                session.records().taken(packetId);
+                keeping.journal().whenKept(() -> tellCopies(packetId));
             }
             acknowledge(qos, packetId, ReasonCode.SUCCESS, null, keeping.awaitJournal(null));
+        }
+        return outcome != DelayedMessages.Outcome.PUBLISH_NOW;
+    }
+
+    /** This node has a delayed message for sure: if its client brings it again, wherever, that is only answered. */
+    private void tellCopies(int packetId) {
+        if (!session.isEnded() && session.unreleased().contains(packetId)) {
+            session.records().unreleased(packetId);
         }
     }
 

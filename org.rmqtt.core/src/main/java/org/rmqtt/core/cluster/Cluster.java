@@ -56,6 +56,7 @@ import org.slf4j.LoggerFactory;
  * JOINING   the log fails                       ALONE     nothing has changed; tried again later
  * MEMBER    declared down by the others         JOINING   what is still connected is imported again
  * MEMBER    the log is about to go              ALONE     connected sessions stay, others are handed over
+ * MEMBER    the log goes, to come back          MEMBER    as if cut off until then
  * </pre>
  */
 public final class Cluster implements StateReplica.Watcher, LoneState, AutoCloseable {
@@ -283,11 +284,85 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         }
     }
 
-    /** A log is there that has caught up: this node joins. */
+    /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */
     public void setLog(CommandLog newLog) {
+        CommandLog before = use(newLog);
+        thread.execute(() -> {
+            if (before instanceof AbsentLog && log == newLog) {
+                resume(newLog);
+            }
+            join(newLog, lost);
+        });
+    }
+
+    /** Gives the log before. */
+    private synchronized CommandLog use(CommandLog newLog) {
+        CommandLog before = log;
         log = newLog;
         replica.use(newLog);
-        thread.execute(() -> join(newLog, null));
+        if (before instanceof AbsentLog absent) {
+            absent.end();
+        }
+        return before;
+    }
+
+    /**
+     * The log is about to go, and another one is to come for the same cluster: this node keeps its place.
+     *
+     * @return what stands for the log until then, to be {@linkplain #unsetLog unset} if none comes; null if the node has no place
+     */
+    public CommandLog suspendLog(CommandLog oldLog) {
+        if (log != oldLog || !isMember()) {
+            return null;
+        }
+        AbsentLog absent = new AbsentLog();
+        takeLeave(() -> suspend(oldLog, absent), LEAVE_MILLIS);
+        replace(oldLog, absent);
+        return absent;
+    }
+
+    private void suspend(CommandLog oldLog, AbsentLog absent) {
+        if (log == oldLog) {
+            LOG.info("node {} keeps its place in the cluster while the plug-in is updated", parts.nodeId());
+            heartbeat.tell(absent);
+            inboxes.rest(true);
+            exchange.suspend(oldLog);
+            // before the next heartbeat, which would say that the node is back
+            replace(oldLog, absent);
+            thread.schedule(() -> losePatience(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private synchronized void replace(CommandLog oldLog, AbsentLog absent) {
+        if (log == oldLog) {
+            use(absent);
+        }
+    }
+
+    private void losePatience(AbsentLog absent) {
+        if (log == absent) {
+            LOG.warn("the cluster plug-in is not back from its update: clients are refused until it is, or is stopped");
+            letCommandsThrough();
+        }
+    }
+
+    private void resume(CommandLog newLog) {
+        inboxes.rest(false);
+        NodeRef ref = letCommandsThrough();
+        if (ref != null) {
+            liveness.restart();
+            readiness.await(newLog, ref);
+        }
+    }
+
+    /** Gives this node as a member; null if it has been declared down, which has closed the gate for another reason. */
+    private NodeRef letCommandsThrough() {
+        return replica.with(state -> {
+            if (member != null) {
+                parts.log().reopen(replica);
+            }
+            return member;
+        });
     }
 
     /**
@@ -300,8 +375,8 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
             return;
         }
         takeLeave(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
-        log = null;
-        replica.use(null);
+        use(null);
+        inboxes.rest(false);
         parts.nodeDelivery().journal().stayInMemory(false);
     }
 
@@ -494,7 +569,8 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     @Override
     public void replaced(BrokerState before, BrokerState now) {
         NodeRef ref = member;
-        if (ref != null && now.isUp(ref)) {
+        // a log that begins again with an earlier state knows nothing of what sessions have gone by since
+        if (ref != null && now.isUp(ref) && now.appliedIndex() >= before.appliedIndex()) {
             former = new FormerPlaces(before);
             installReplica(now, ref, List.of(), new MovesWhileJoining(parts.nodeId()));
         } else if (ref != null) {

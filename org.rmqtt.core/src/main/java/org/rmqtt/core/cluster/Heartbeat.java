@@ -54,7 +54,7 @@ final class Heartbeat implements StateObserver {
             cluster.liveness.restart();
         }
         try {
-            cluster.liveness.tell(heartbeat(), timeout);
+            tell(log);
             for (NodeRef dead : cluster.liveness.dead(log, timeout)) {
                 cluster.replica.submit(new Command.NodeDown(dead, System.currentTimeMillis()), ReplyHandler.NONE);
             }
@@ -75,6 +75,13 @@ final class Heartbeat implements StateObserver {
         }
         cluster.thread.schedule(
                 () -> beat(member), Math.min(timeout / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+    }
+
+    /** Tells all nodes that this one is alive, and for how long it may be without a log. */
+    void tell(CommandLog log) {
+        cluster.liveness.tell(
+                heartbeat().setAwayMillis(AbsentLog.millisLeft(log)),
+                cluster.settings().nodeDownTimeout().toNanos());
     }
 
     private HeartbeatProto.Builder heartbeat() {
@@ -119,7 +126,7 @@ final class Heartbeat implements StateObserver {
 
     private void watchQuorum(CommandLog log, long timeout) {
         long now = System.nanoTime();
-        if (log.status().leaderId() != 0) {
+        if (log.status().leaderId() != 0 || AbsentLog.millisLeft(log) > 0) {
             lastQuorumNanos = now;
         } else if (cluster.settings().closeOnIsolation() && now - lastQuorumNanos > timeout) {
             LOG.warn("there has been no leader for {} ms; clients are disconnected", timeout / 1_000_000);

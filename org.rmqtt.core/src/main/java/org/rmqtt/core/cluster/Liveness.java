@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out which nodes are dead. Every node tells every other one that it is alive, and whom it has heard of; the leader
  * of the log declares a node down when a majority of those that are up has not heard of it for the detection time, or when
- * the log itself has not. A new leader waits one detection time first.
+ * the log itself has not. A new leader waits one detection time first, and longer for a node that has said that its plug-in
+ * is being updated.
  */
 final class Liveness implements StateObserver {
     private static final Logger LOG = LoggerFactory.getLogger(Liveness.class);
@@ -27,6 +28,10 @@ final class Liveness implements StateObserver {
     private final PeerHub hub;
     private final Map<Long, Heard> heard = new ConcurrentHashMap<>();
     private final Map<Long, Long> upSince = new ConcurrentHashMap<>();
+
+    /** Until when nodes may be silent that have said so. */
+    private final Map<Long, Long> awayUntil = new ConcurrentHashMap<>();
+
     private volatile long joinedNanos = System.nanoTime();
 
     private record Heard(long nanos, Set<Long> reachable) {}
@@ -46,11 +51,25 @@ final class Liveness implements StateObserver {
     @Override
     public void nodeUp(NodeRef node) {
         upSince.put(node.id(), System.nanoTime());
+        awayUntil.remove(node.id());
         heard.put(node.id(), new Heard(System.nanoTime(), null));
     }
 
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat) {
         heard.put(fromNode, new Heard(System.nanoTime(), new HashSet<>(heartbeat.getReachableList())));
+        if (heartbeat.getAwayMillis() > 0) {
+            long millis = Math.min(heartbeat.getAwayMillis(), AbsentLog.PATIENCE.toMillis());
+            awayUntil.put(fromNode, System.nanoTime() + millis * 1_000_000);
+        } else if (awayUntil.containsKey(fromNode)) {
+            // other nodes have not said yet that they hear it again
+            upSince.put(fromNode, System.nanoTime());
+            awayUntil.remove(fromNode);
+        }
+    }
+
+    private boolean isExcused(long node) {
+        Long until = awayUntil.get(node);
+        return until != null && until - System.nanoTime() > 0;
     }
 
     /** Tells all nodes that this one is alive. */
@@ -95,7 +114,7 @@ final class Liveness implements StateObserver {
             return dead;
         }
         for (NodeRef node : hub.peers()) {
-            if (isYoung(upSince.getOrDefault(node.id(), joinedNanos), timeoutNanos)) {
+            if (isExcused(node.id()) || isYoung(upSince.getOrDefault(node.id(), joinedNanos), timeoutNanos)) {
                 continue;
             }
             long silent = status.silentMillis().getOrDefault(node.id(), 0L);

@@ -375,6 +375,13 @@ final class LogExchange {
         awaitThat(() -> allLanes(LaneSet::hasAcknowledgedMark), in(MARK_MILLIS));
     }
 
+    /** A log is about to go that another one follows: what it has is answered, and what comes waits at the gate. */
+    void suspend(CommandLog log) {
+        await(log.stepDown().toCompletableFuture(), STEP_DOWN_MILLIS);
+        cluster.parts.log().close();
+        awaitThat(() -> cluster.replica.waiting() == 0, in(STEP_DOWN_MILLIS));
+    }
+
     /** Goes from a place in the cluster to a log of this node only. */
     void leave(NodeRef ref, boolean drain) {
         long deadline = in(drain ? DRAIN_MILLIS : LEAVE_MILLIS);

@@ -78,6 +78,10 @@ public final class PublisherHold {
     }
 
     private static Executor after(Duration delay) {
-        return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
+        return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, task -> {
+            Thread thread = new Thread(task, "rmqtt-cluster-hold");
+            thread.setDaemon(true);
+            thread.start();
+        });
     }
 }

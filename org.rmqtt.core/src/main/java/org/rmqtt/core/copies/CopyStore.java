@@ -51,8 +51,11 @@ public final class CopyStore {
         HeldInbox held;
         HeldInbox incoming;
 
-        /** The session is still to give its records; who waits for them. */
-        List<Consumer<HeldInbox>> surrender;
+        /** Sessions are still to give their records; who waits for them. */
+        List<Runnable> surrender;
+
+        /** How many: a client may have come and gone again before the loop of its first session gets to it. */
+        int leaving;
 
         boolean isEmpty() {
             return held == null && incoming == null && surrender == null;
@@ -171,6 +174,7 @@ public final class CopyStore {
         places.compute(inbox, (id, known) -> {
             Place place = known == null ? new Place() : known;
             place.surrender = place.surrender == null ? new ArrayList<>(1) : place.surrender;
+            place.leaving++;
             return place;
         });
     }
@@ -181,10 +185,10 @@ public final class CopyStore {
     }
 
     private void keep(long inbox, HeldInbox held) {
-        List<Consumer<HeldInbox>> waiting = new ArrayList<>();
+        List<Runnable> waiting = new ArrayList<>();
         places.compute(inbox, (id, known) -> {
             Place place = known == null ? new Place() : known;
-            if (place.surrender != null) {
+            if (place.surrender != null && --place.leaving == 0) {
                 waiting.addAll(place.surrender);
                 place.surrender = null;
             }
@@ -197,7 +201,7 @@ public final class CopyStore {
             }
             return place.isEmpty() ? null : place;
         });
-        waiting.forEach(each -> each.accept(held));
+        waiting.forEach(Runnable::run);
         settle(inbox, held == null ? null : held.clientId);
     }
 
@@ -263,7 +267,7 @@ public final class CopyStore {
         boolean[] waits = new boolean[1];
         places.computeIfPresent(inbox, (id, place) -> {
             if (place.surrender != null) {
-                place.surrender.add(held -> find(id, taker));
+                place.surrender.add(() -> find(id, taker));
                 waits[0] = true;
                 return place;
             }

@@ -65,7 +65,7 @@ final class HeldInbox {
         return removals;
     }
 
-    /** Adds a record; their numbers grow. */
+    /** Adds a record with a number above those that are there. */
     void add(long number, long itsOwn, byte[] itsBytes) {
         if (end == numbers.length) {
             pack();
@@ -94,6 +94,11 @@ final class HeldInbox {
         removals++;
         while (from < end && isHole(from)) {
             from++;
+            holes--;
+        }
+        // the next primary goes on behind the last record that is left, with numbers that may have been here before
+        while (from < end && isHole(end - 1)) {
+            end--;
             holes--;
         }
         return removed;

@@ -19,6 +19,11 @@ public final class MessageNumbers {
         return message.qos() == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL;
     }
 
+    /** The first number of a row that no other message is in; the same whoever asks. */
+    public static long inOwnRow(long number) {
+        return number * SPREAD >>> ROW_BITS << ROW_BITS | 1;
+    }
+
     /** The number of a message that comes by a shared subscription, or by others: who has both gets it twice. */
     public static long of(Message message, Share share) {
         return of(message.number(), share == null ? "" : share.filter().text());

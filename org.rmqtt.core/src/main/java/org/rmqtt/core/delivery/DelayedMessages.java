@@ -7,11 +7,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
@@ -30,7 +30,8 @@ public final class DelayedMessages {
 
     private final MemoryBudget budget;
     private final SessionLoop loop;
-    private final BiConsumer<Message, Runnable> publisher;
+    private final Publisher publisher;
+    private final Passage passage;
     private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(
             Comparator.<Waiting>comparingLong(each -> each.dueNanos).thenComparingLong(each -> each.order));
     private final AtomicInteger count = new AtomicInteger();
@@ -65,13 +66,21 @@ public final class DelayedMessages {
         REFUSED
     }
 
-    /**
-     * Messages wait on the given loop and take from a budget.
-     *
-     * @param publisher called on the loop with each that is due and has not expired; it calls back when whoever is to have the
-     *     message has it
-     */
-    public DelayedMessages(SessionLoop loop, BiConsumer<Message, Runnable> publisher, MemoryBudget budget) {
+    /** Takes each message that is due and has not expired, on the loop. */
+    @FunctionalInterface
+    public interface Publisher {
+        /**
+         * Routes a message.
+         *
+         * @param dropRecord to be called on the loop if records of sessions take the place of its own in one write
+         * @param whenAccepted to be called there when whoever is to have the message has it
+         */
+        void publish(Message message, Runnable dropRecord, Runnable whenAccepted);
+    }
+
+    /** Messages wait on the given loop, take from a budget, and leave by a passage. */
+    public DelayedMessages(SessionLoop loop, Publisher publisher, MemoryBudget budget, Passage passage) {
+        this.passage = passage;
         this.budget = budget;
         this.loop = loop;
         this.publisher = publisher;
@@ -108,8 +117,12 @@ public final class DelayedMessages {
                 loop::execute);
     }
 
-    /** Routes a message after a delay in seconds. */
-    public Outcome add(Message message, long delaySeconds) {
+    /**
+     * Routes a message after a delay in seconds.
+     *
+     * @param withIt run if the message waits; a crash leaves the message and what this writes, or neither. May be null
+     */
+    public Outcome add(Message message, long delaySeconds, Runnable withIt) {
         int weight = PLACE + Weight.of(message);
         if (!budget.admits(budget.held(Holder.DELAYED), weight, 1)) {
             budget.notices().notDelayed(message.origin().clientId());
@@ -122,10 +135,20 @@ public final class DelayedMessages {
         budget.add(Holder.DELAYED, weight);
         long delayMillis = TimeUnit.SECONDS.toMillis(delaySeconds);
         Journal current = journal;
-        long number = current == null
-                ? 0
-                : current.append(new DelayedRecord(message, System.currentTimeMillis() + delayMillis));
-        await(message, delayMillis, current, number);
+        Runnable keep = () -> {
+            long number = current == null
+                    ? 0
+                    : current.append(new DelayedRecord(message, System.currentTimeMillis() + delayMillis));
+            if (withIt != null) {
+                withIt.run();
+            }
+            await(message, delayMillis, current, number);
+        };
+        if (current == null || withIt == null) {
+            keep.run();
+        } else {
+            current.atOnce(keep);
+        }
         return Outcome.WAITS;
     }
 
@@ -170,12 +193,15 @@ public final class DelayedMessages {
     private void release() {
         long now = System.nanoTime();
         while (!waiting.isEmpty() && waiting.peek().dueNanos - now <= 0) {
+            if (!passage.enter(() -> loop.execute(this::release))) {
+                return;
+            }
             Waiting due = waiting.poll();
             Message message = due.message;
             count.decrementAndGet();
             budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
             if (!message.isExpired(System.currentTimeMillis())) {
-                publisher.accept(message, () -> forget(due));
+                publisher.publish(message, () -> drop(due), () -> forget(due));
             } else {
                 forget(due);
             }
@@ -183,9 +209,17 @@ public final class DelayedMessages {
     }
 
     private void forget(Waiting published) {
-        Journal current = journal;
-        if (current != null && published.journal == current) {
-            current.drop(published.number);
+        // after the end of its journal, sessions may have it in memory only
+        if (published.journal == journal) {
+            drop(published);
+        }
+        passage.leave();
+    }
+
+    private static void drop(Waiting published) {
+        if (published.journal != null) {
+            published.journal.drop(published.number);
+            published.journal = null;
         }
     }
 }

@@ -2,6 +2,7 @@ package org.rmqtt.core.delivery;
 
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.journal.Kept;
@@ -45,6 +46,11 @@ public final class Keeping {
 
     private Ticket receivedTicket;
 
+    /** A message that the broker publishes from a record, and what drops that; both null as a rule. */
+    private Message fromRecord;
+
+    private Runnable dropRecord;
+
     Keeping(LoopDelivery delivery, LoopJournal journal) {
         this.delivery = delivery;
         this.journal = journal;
@@ -69,9 +75,23 @@ public final class Keeping {
         return received;
     }
 
+    /** Routes a message that is kept in a record of its own so far, see {@link KeptMessage#inPlaceOf}. */
+    public Routed inPlaceOf(Message message, Runnable drop, Supplier<Routed> route) {
+        fromRecord = message;
+        dropRecord = drop;
+        Routed routed = route.get();
+        fromRecord = null;
+        dropRecord = null;
+        return routed;
+    }
+
     private KeptMessage trackAlone(Message message, Ticket ticket) {
         ticket.add();
-        return new KeptMessage(message, journal, ticket::settle);
+        KeptMessage tracked = new KeptMessage(message, journal, ticket::settle);
+        if (message == fromRecord) {
+            tracked.inPlaceOf(dropRecord);
+        }
+        return tracked;
     }
 
     /** A message is about to be routed; the ticket of its publisher if there is one already. */

@@ -3,6 +3,7 @@ package org.rmqtt.core.journal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLongFieldUpdater;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 
@@ -42,6 +43,9 @@ public final class KeptMessage {
 
     /** Of the publisher's loop. */
     private boolean isWritten;
+
+    /** Drops the record from which the message is published; null if a client has brought it. Of the publisher's loop. */
+    private Runnable dropSource;
 
     private record Waiter(LoopJournal loop, Runnable action) {}
 
@@ -118,6 +122,14 @@ public final class KeptMessage {
         stored().from(session, packetId);
     }
 
+    /**
+     * The broker publishes the message from a record, and would do so again after a crash. If the entries count together, that record is
+     * dropped in the write by which they do.
+     */
+    public void inPlaceOf(Runnable drop) {
+        dropSource = drop;
+    }
+
     /** One more loop that the publisher waits for, until {@link #done}. */
     public void add() {
         OPEN.incrementAndGet(this);
@@ -162,7 +174,18 @@ public final class KeptMessage {
     void complete() {
         // before the journal is looked up: whoever finds another one later sees this, too
         isCounted = true;
-        stored().complete(home.node().current());
+        Journal current = home.node().current();
+        if (dropSource == null || current == null) {
+            stored().complete(current);
+        } else {
+            current.atOnce(() -> {
+                stored().complete(current);
+                if (stored().isReceived()) {
+                    dropSource.run();
+                }
+            });
+        }
+        dropSource = null;
         home.whenKept(this::completed);
     }
 

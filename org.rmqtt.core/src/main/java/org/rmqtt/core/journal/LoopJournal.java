@@ -40,7 +40,9 @@ public final class LoopJournal {
     private boolean writesSoon;
     private boolean writesLater;
     private boolean ticks;
-    private boolean isUnderWay;
+
+    /** Who waits for the group that is being written; null if there is none. */
+    private List<Runnable> underWay;
 
     /**
      * The journal of one loop.
@@ -202,7 +204,7 @@ public final class LoopJournal {
      * and what is acknowledged meanwhile need not be written.
      */
     private void write() {
-        if (isUnderWay || gathers()) {
+        if (underWay != null || gathers()) {
             return;
         }
         Journal journal = append();
@@ -211,7 +213,7 @@ public final class LoopJournal {
         }
         List<Runnable> group = waiting;
         waiting = new ArrayList<>();
-        isUnderWay = true;
+        underWay = group;
         if (journal == null) {
             finish(group);
         } else {
@@ -235,9 +237,20 @@ public final class LoopJournal {
         return delay > 0;
     }
 
+    /** The journal has gone, perhaps without having written the last group: nobody waits for it any more. */
+    public void abandon() {
+        assert loop.isInside();
+        if (underWay != null) {
+            finish(underWay);
+        }
+    }
+
     private void finish(List<Runnable> group) {
+        if (group != underWay) {
+            return;
+        }
         group.forEach(Runnable::run);
-        isUnderWay = false;
+        underWay = null;
         if (!fresh.isEmpty() || !waiting.isEmpty()) {
             write();
         }

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,14 +27,16 @@ public final class Keeper {
     private final long process = ThreadLocalRandom.current().nextLong() | 1;
 
     private final List<KeptPart> parts;
+    private final Passage passage;
     private Journal current;
 
     /** Whether a journal has gone, so that it may come back. */
     private boolean hasLeft;
 
-    /** A keeper of these parts, which are brought back in this order. */
-    public Keeper(List<KeptPart> parts) {
+    /** A keeper of these parts, which are brought back in this order; the passage is closed while they end. */
+    public Keeper(List<KeptPart> parts, Passage passage) {
         this.parts = parts;
+        this.passage = passage;
     }
 
     /**
@@ -125,8 +128,13 @@ public final class Keeper {
         if (current == journal) {
             current = null;
             hasLeft = true;
-            for (int i = parts.size() - 1; i >= 0; i--) {
-                parts.get(i).end();
+            passage.close();
+            try {
+                for (int i = parts.size() - 1; i >= 0; i--) {
+                    parts.get(i).end();
+                }
+            } finally {
+                passage.open();
             }
             journal.append(KeptProto.newBuilder().setLeftBy(process).build()::toByteArray);
         }

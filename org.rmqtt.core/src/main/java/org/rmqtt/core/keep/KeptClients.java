@@ -28,8 +28,8 @@ public final class KeptClients implements KeptPart, StateObserver {
     private final LongSupplier clock;
     private final Map<String, Kept> clients = new ConcurrentHashMap<>();
 
-    /** The record of each will that is owed, by obligation. */
-    private final Map<Long, Long> wills = new HashMap<>();
+    /** The record of each will that is owed, by the number of the will. */
+    private final Map<Long, Long> wills = new ConcurrentHashMap<>();
 
     /** The subscriptions that the present command has ended. */
     private final List<Long> unsubscribed = new ArrayList<>();
@@ -204,7 +204,7 @@ public final class KeptClients implements KeptPart, StateObserver {
         for (Obligation owed : alone.obligations()) {
             if (owed.isWill()) {
                 long number = earlier.useWill(owed.will());
-                wills.put(owed.id(), number == 0 ? append(owed) : number);
+                wills.put(owed.number(), number == 0 ? append(owed) : number);
             }
         }
         alone.clients().forEach(this::addOrGoOn);
@@ -216,7 +216,7 @@ public final class KeptClients implements KeptPart, StateObserver {
         state = null;
         if (journal != null) {
             clients.values().forEach(this::drop);
-            wills.values().forEach(this::drop);
+            wills.keySet().forEach(this::dropWill);
         }
         forget();
     }
@@ -369,7 +369,7 @@ public final class KeptClients implements KeptPart, StateObserver {
     @Override
     public void obliged(Obligation obligation, long timeMillis) {
         if (obligation.isWill() && journal != null) {
-            Long old = wills.put(obligation.id(), append(obligation));
+            Long old = wills.put(obligation.number(), append(obligation));
             drop(old == null ? 0 : old);
         }
     }
@@ -380,10 +380,24 @@ public final class KeptClients implements KeptPart, StateObserver {
 
     @Override
     public void settled(Obligation obligation) {
-        if (obligation.isWill() && journal != null) {
-            Long old = wills.remove(obligation.id());
-            drop(old == null ? 0 : old);
+        if (obligation.isWill()) {
+            dropWill(obligation);
         }
+    }
+
+    /** Whether the journal has a record of a will; any thread. */
+    public boolean hasWill(Obligation will) {
+        return journal != null && wills.containsKey(will.number());
+    }
+
+    /** The next process is not to publish a will; any thread, any number of times. */
+    public void dropWill(Obligation will) {
+        dropWill(will.number());
+    }
+
+    private void dropWill(long number) {
+        Long record = wills.remove(number);
+        drop(record == null ? 0 : record);
     }
 
     private void drop(long number) {

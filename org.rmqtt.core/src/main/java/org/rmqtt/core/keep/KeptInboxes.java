@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
 public final class KeptInboxes implements KeptPart {
     private static final Logger LOG = LoggerFactory.getLogger(KeptInboxes.class);
     private static final long LOOPS_SECONDS = 60;
+
+    /** A storage that has no room is waited for no longer. */
+    private static final long ROOM_SECONDS = 2;
 
     private final NodeDelivery nodeDelivery;
     private final List<SessionLoop> loops;
@@ -112,7 +116,7 @@ public final class KeptInboxes implements KeptPart {
             nodeDelivery.on(loop).keeping().journal().appendAll();
             done.countDown();
         }));
-        await(done);
+        await(done, () -> true);
     }
 
     /** What the sessions hold at this moment is written before this returns. */
@@ -126,15 +130,19 @@ public final class KeptInboxes implements KeptPart {
         CountDownLatch written = new CountDownLatch(loops.size());
         loops.forEach(loop ->
                 loop.execute(() -> nodeDelivery.on(loop).keeping().journal().whenAllKept(written::countDown)));
-        await(written);
+        await(written, nodeDelivery.journal()::hasRoom);
         nodeDelivery.journal().stop();
+        loops.forEach(loop -> loop.execute(nodeDelivery.on(loop).keeping().journal()::abandon));
         Shelves.awaitReaders(registry.all());
     }
 
-    private static void await(CountDownLatch latch) {
+    private static void await(CountDownLatch latch, BooleanSupplier hasRoom) {
         try {
-            if (!latch.await(LOOPS_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("the messages of sessions are not written after {} s", LOOPS_SECONDS);
+            for (long seconds = ROOM_SECONDS; !latch.await(ROOM_SECONDS, TimeUnit.SECONDS); seconds += ROOM_SECONDS) {
+                if (seconds >= LOOPS_SECONDS || !hasRoom.getAsBoolean()) {
+                    LOG.warn("the messages of sessions are not written after {} s", seconds);
+                    return;
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -134,6 +134,13 @@ public final class LogSwitch implements StateLog {
         synchronized (lock) {
             node = newNode;
             generation = generation + 1;
+            reopen(log);
+        }
+    }
+
+    /** The same for the log that was behind this one when it was closed. */
+    public void reopen(StateLog log) {
+        synchronized (lock) {
             for (Held next = held.poll(); next != null; next = held.poll()) {
                 submitTo(log, next.command(), next.reply());
             }

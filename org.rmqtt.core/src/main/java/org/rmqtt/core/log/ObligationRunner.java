@@ -1,8 +1,10 @@
 package org.rmqtt.core.log;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -32,6 +34,9 @@ public final class ObligationRunner implements StateObserver {
 
     /** The numbers of the wills that are published and not settled: a will may become due anew meanwhile. */
     private final Set<Long> published = ConcurrentHashMap.newKeySet();
+
+    /** What the present command has made begin; of the applier. */
+    private final List<Runnable> begun = new ArrayList<>();
 
     /** Whether nothing begins for now, however due it is. */
     private volatile boolean held;
@@ -70,6 +75,7 @@ public final class ObligationRunner implements StateObserver {
         wills.reset(obligations.stream().filter(Obligation::isWill).toList());
         long now = System.currentTimeMillis();
         obligations.forEach(obligation -> obliged(obligation, now));
+        end(0);
     }
 
     /** Begins nothing until {@link #release}: who is to get a will may not be there yet. Any thread. */
@@ -84,7 +90,7 @@ public final class ObligationRunner implements StateObserver {
             long now = System.currentTimeMillis();
             open.values().stream()
                     .sorted(Comparator.comparingLong(Obligation::id))
-                    .forEach(obligation -> begin(obligation, now));
+                    .forEach(obligation -> begin(obligation, publishers.apply(obligation.clientId()), now));
         }
     }
 
@@ -99,12 +105,21 @@ public final class ObligationRunner implements StateObserver {
         }
         open.put(obligation.id(), obligation);
         if (!held) {
-            begin(obligation, timeMillis);
+            WillPublisher publisher = publishers.apply(obligation.clientId());
+            begun.add(() -> begin(obligation, publisher, timeMillis));
         }
     }
 
-    private void begin(Obligation obligation, long timeMillis) {
-        WillPublisher publisher = publishers.apply(obligation.clientId());
+    /** Not earlier: the journal may have a will in the record of its connection until then. */
+    @Override
+    public void end(long index) {
+        if (!begun.isEmpty()) {
+            begun.forEach(Runnable::run);
+            begun.clear();
+        }
+    }
+
+    private void begin(Obligation obligation, WillPublisher publisher, long timeMillis) {
         if (obligation.isWill() && obligation.dueMillis() <= timeMillis) {
             publishSoon(obligation, publisher);
         } else {

@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.rmqtt.api.cluster.CommandLog;
@@ -66,6 +67,9 @@ public final class StateReplica implements StateMachine, StateLog {
     private volatile Runnable beforeEntry = () -> {};
     private boolean insideEntry;
 
+    /** A log of an older release does not take it, and begins with a state of its own: then it means nothing any more. */
+    private final AtomicReference<String> bookmark = new AtomicReference<>("");
+
     private record Answer(CommandCodec.Entry entry, CommandReply reply) {}
 
     private record Pending(Command command, byte[] bytes, ReplyHandler reply, int tries) {}
@@ -114,6 +118,9 @@ public final class StateReplica implements StateMachine, StateLog {
     /** Uses a log from now on; null for none. */
     public void use(CommandLog newLog) {
         log = newLog;
+        if (newLog == null) {
+            bookmark.set("");
+        }
     }
 
     /** The number that makes this process recognisable in a NodeUp. */
@@ -241,6 +248,7 @@ public final class StateReplica implements StateMachine, StateLog {
         BrokerState restored = BrokerState.read(in, NOBODY);
         List<Pending> lost;
         synchronized (lock) {
+            bookmark.set("");
             BrokerState before = state;
             state = restored;
             applied = restored.appliedIndex();
@@ -259,10 +267,26 @@ public final class StateReplica implements StateMachine, StateLog {
     @Override
     public void reset() {
         synchronized (lock) {
+            bookmark.set("");
+            BrokerState before = state;
             state = new BrokerState(observer);
             applied = 0;
             Arrays.fill(digests, 0);
+            if (watcher != null) {
+                watcher.replaced(before, state);
+            }
         }
+    }
+
+    /** A node that has left its cluster begins with what the disk has, which an operator may have changed. */
+    @Override
+    public void leaveBookmark(String text) {
+        bookmark.set(log == null ? "" : text);
+    }
+
+    @Override
+    public String takeBookmark() {
+        return bookmark.getAndSet("");
     }
 
     @Override

@@ -137,16 +137,16 @@ final class CopiedRecords implements SessionRecords {
             Share share,
             int packetId,
             boolean isWaiting) {
-        if (inbox != null) {
-            taken.got(message, share);
+        if (inbox == null) {
+            return hold(message, qos, retain, subscriptionIds, share);
         }
-        return inbox == null
-                ? hold(message, qos, retain, subscriptionIds, share)
-                : keeping()
-                        .keep(
-                                message,
-                                tracked -> entry(tracked, qos, retain, subscriptionIds, share, packetId),
-                                isWaiting);
+        Kept entry = keeping()
+                .keep(message, tracked -> entry(tracked, qos, retain, subscriptionIds, share, packetId), isWaiting);
+        if (taken.got(message, share)) {
+            // the record that the client has a later one says that it has had this one, too
+            keeping().journal().appendAll();
+        }
+        return entry;
     }
 
     /** Lets the publisher of a message wait for it until it is settled. */
@@ -400,6 +400,8 @@ final class CopiedRecords implements SessionRecords {
         if (inbox == null) {
             held.settle();
         } else {
+            // the first one may still wait for its turn, and be in no record
+            keeping().journal().appendAll();
             inbox.whenKept(held::settle);
         }
     }
@@ -410,6 +412,7 @@ final class CopiedRecords implements SessionRecords {
     public void unreleased(int packetId) {
         Received known = new Received(0, inbox == null ? null : inbox.append(received(packetId, 0, List.of())));
         known.isTaken = true;
+        release(packetId);
         received.put(packetId, known);
     }
 

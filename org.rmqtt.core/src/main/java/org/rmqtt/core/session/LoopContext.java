@@ -75,6 +75,15 @@ public final class LoopContext {
         return routed;
     }
 
+    /**
+     * The same for a will or a delayed message, which has its number.
+     *
+     * @param dropRecord drops what the journal has of it; called on the loop if records of sessions take its place in one write
+     */
+    public Routed routeKept(Message message, Runnable dropRecord) {
+        return delivery.keeping().inPlaceOf(message, dropRecord, () -> route(message, 0));
+    }
+
     /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */
     public Ticket offer(Message message, List<SharedPick> picked) {
         assert loop.isInside();

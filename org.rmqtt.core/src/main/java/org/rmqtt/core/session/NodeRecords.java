@@ -203,7 +203,9 @@ final class NodeRecords implements SessionRecords {
         if (number == SessionNumbers.NOT_KEPT) {
             return;
         }
-        received(packetId, KeptMessage.unreleased(keeping().journal(), number, packetId));
+        KeptMessage known = KeptMessage.unreleased(keeping().journal(), number, packetId);
+        release(packetId);
+        received(packetId, known);
     }
 
     @Override

@@ -50,6 +50,10 @@ public final class Outbound {
     private final FeedQueue feed;
 
     private RetainedDebt debt;
+
+    /** A retained message may pass through the queue, which is then written amid the payment. */
+    private boolean isPaying;
+
     private ClientQueue held;
     private ClientQueue owed;
     private Revoked revoked;
@@ -380,8 +384,13 @@ public final class Outbound {
                 return;
             }
         }
-        if (debt != null && queue.isEmpty()) {
-            payDebt();
+        if (debt != null && queue.isEmpty() && !isPaying) {
+            isPaying = true;
+            try {
+                payDebt();
+            } finally {
+                isPaying = false;
+            }
         }
         if (revoked != null && !revoked.isRouted() && queue.isEmpty() && debt == null && held == null) {
             revoked = null;

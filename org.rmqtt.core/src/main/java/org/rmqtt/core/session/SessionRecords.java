@@ -81,7 +81,7 @@ public interface SessionRecords {
 
     // ---- what the client publishes with QoS 2
 
-    /** The client has sent a message that no session here holds, and not released it. */
+    /** The client has sent a message that no session here holds, and not released it; in place of what was known of the identifier. */
     void unreleased(int packetId);
 
     /**

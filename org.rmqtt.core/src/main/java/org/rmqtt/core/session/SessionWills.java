@@ -28,16 +28,21 @@ public final class SessionWills implements WillPublisher {
 
     @Override
     public void publish(Obligation will, Runnable whenAccepted) {
+        publish(will, null, whenAccepted);
+    }
+
+    /** The same for a will that the journal has, unless {@code dropRecord} is null; see {@link LoopContext#routeKept}. */
+    public void publish(Obligation will, Runnable dropRecord, Runnable whenAccepted) {
         if (isDiscarded(will)) {
             whenAccepted.run();
             return;
         }
         LoopContext context = session.context();
-        Routed routed = context.route(
+        Routed routed = context.routeKept(
                 context.services()
                         .hooks()
                         .addressed(message(will, context.services().node().id())),
-                0);
+                dropRecord);
         Ticket ticket = routed.ticket();
         // a session that goes to another node waits for this, too
         session.transfer().beginPublishing();

@@ -15,7 +15,7 @@ import org.rmqtt.wire.KeptProto;
 
 /**
  * Which QoS 2 messages and which wills a session has had. The QoS 2 messages of one connection have numbers in a row. A will has a row of
- * its own, and more than one node may send it. Confined to the session's loop.
+ * its own, as a delayed message has, and more than one node may send it. Confined to the session's loop.
  */
 final class TakenNumbers {
     /** The rows of so many publishers are remembered; the one longest without a message goes first. */
@@ -56,11 +56,15 @@ final class TakenNumbers {
         return number >>> MessageNumbers.ROW_BITS;
     }
 
-    /** The session gets a message that is kept. */
-    void got(Message message, Share share) {
-        if (MessageNumbers.isOnce(message)) {
-            restore(MessageNumbers.of(message, share));
+    /** The session gets a message that is kept; true if it has got a later one of the same row before. */
+    boolean got(Message message, Share share) {
+        if (!MessageNumbers.isOnce(message)) {
+            return false;
         }
+        long number = MessageNumbers.of(message, share);
+        TakenRow had = row(number).had;
+        had.add(number);
+        return !had.isNewest(number);
     }
 
     /** What a copy has brought is not brought again after some time. */

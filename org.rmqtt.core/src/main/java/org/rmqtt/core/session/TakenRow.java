@@ -27,6 +27,10 @@ final class TakenRow {
         return number <= newest && (newest - number >= SPAN || had.get(place(number)));
     }
 
+    boolean isNewest(long number) {
+        return number == newest;
+    }
+
     void add(long number) {
         if (newest == 0 || number > newest) {
             if (newest == 0 || number - newest > SPAN) {

@@ -96,6 +96,8 @@ class ClusterFaultsTest {
         /** It hears of commands late, and of all at once. */
         LAG,
         LEAVE,
+        /** Its cluster plug-in goes and comes. */
+        UPDATE,
         /** It is declared down without hearing of it, and misses that another one has a new life. */
         DOWN_AND_RESTART,
         FULL,
@@ -126,6 +128,9 @@ class ClusterFaultsTest {
             brokers = all;
             net = all.net;
             begin();
+            if (seed % 3 == 0) {
+                slowDisks();
+            }
             for (int i = 0; i < FAULTS; i++) {
                 most = MOST * (i + 1) / FAULTS - 30;
                 live(20 + random.nextInt(100));
@@ -134,6 +139,13 @@ class ClusterFaultsTest {
             most = MOST;
             live(50);
             judge();
+        }
+    }
+
+    /** Faults meet messages that are in no record yet. */
+    private void slowDisks() {
+        for (long node = 1; node <= nodes; node++) {
+            brokers.slowDisk(node, random.nextInt(3) == 0 ? 0 : random.nextInt(150));
         }
     }
 
@@ -228,7 +240,14 @@ class ClusterFaultsTest {
         Runnable isOver = begin(fault, order);
         live(steps / 2);
         if (random.nextBoolean()
-                && EnumSet.of(Fault.KILL, Fault.STOP, Fault.CUT, Fault.CUT_AND_KILL, Fault.LAG, Fault.NEW_DISK)
+                && EnumSet.of(
+                                Fault.KILL,
+                                Fault.STOP,
+                                Fault.CUT,
+                                Fault.CUT_AND_KILL,
+                                Fault.LAG,
+                                Fault.NEW_DISK,
+                                Fault.UPDATE)
                         .contains(fault)) {
             tell(node + " is declared down");
             net.apply(new Command.NodeDown(ref, 1));
@@ -293,6 +312,10 @@ class ClusterFaultsTest {
                 // it stays so for the faults that follow
                 brokers.slowDisk(node, 5 + random.nextInt(30));
                 yield () -> {};
+            }
+            case UPDATE -> {
+                shun(node);
+                yield net.update(node);
             }
             case LEAVE -> leave(node);
             case ALL_LEAVE -> {

@@ -11,14 +11,19 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.TestNet;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.plugin.TestHooks;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.ClientRecord;
@@ -109,6 +114,69 @@ class ClusterPromisesTest {
         brokers.join(3);
         assertThat(connect(subscriber, 3)).isTrue();
         expect("waits");
+    }
+
+    @Test
+    void aDelayedMessageComesOnceHoweverManyHaveOvertakenIt() {
+        DelayedMessages delayed = brokers.broker(1).delayed();
+        delayed.add(TestClient.message("t", "second", QoS.EXACTLY_ONCE, 5000), 0, null);
+        delayed.add(TestClient.message("t", "first", QoS.EXACTLY_ONCE, 1), 0, null);
+        // as by the next process of a node that has died too early to drop it
+        delayed.add(TestClient.message("t", "first", QoS.EXACTLY_ONCE, 1), 0, null);
+        delayed.add(TestClient.message("t", "third", QoS.EXACTLY_ONCE, 5001), 0, null);
+
+        until("the last one has come", () -> subscriber.taken().contains("third"));
+        expect("second", "first", "third");
+    }
+
+    @Test
+    void aDelayedMessageThatItsNodeHasNotWrittenIsTakenByTheNextOne() {
+        long other = otherCopyOfPublisher();
+        brokers.slowDisk(1, Integer.MAX_VALUE);
+        publisher.publish("$delayed/1/t", "late", QoS.EXACTLY_ONCE);
+        until("the other copy has the identifier", () -> brokers.hasKept(other, record -> record.hasReceived()));
+        brokers.kill(List.of(1L));
+        publisher.lose(false);
+
+        connect(publisher, other);
+        expect("late");
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 3})
+    void aDelayedMessageThatIsBroughtAgainWaitsOnce(long node) {
+        long other = otherCopyOfPublisher();
+        publisher.turnDeaf();
+        publisher.publish("$delayed/3600/t", "late", QoS.EXACTLY_ONCE);
+        until(
+                "the other copy knows that it waits",
+                () -> brokers.hasKept(
+                        other,
+                        record -> record.hasReceived() && record.getReceived().getNumber() == 0));
+        publisher.lose(true);
+
+        connect(publisher, node);
+        until("it is acknowledged", publisher::isQuiet);
+        assertThat(List.of(1L, 2L, 3L))
+                .map(each -> brokers.broker(each).delayed().count())
+                .containsExactly(1, 0, 0);
+    }
+
+    @Test
+    void delayedMessagesThatAPlugInHasMadeAnewAreToldApart() {
+        TestHooks.intercept(
+                brokers.broker(1).hooks(), (client, message) -> new Interception.Replace(message.withNumber(0)));
+        publisher.publish("$delayed/0/t", "one", QoS.EXACTLY_ONCE);
+        publisher.publish("$delayed/0/t", "two", QoS.EXACTLY_ONCE);
+
+        expect("one", "two");
+    }
+
+    private long otherCopyOfPublisher() {
+        return inState("publisher").inbox().copies().stream()
+                .filter(node -> node != 1)
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -203,6 +271,53 @@ class ClusterPromisesTest {
 
         until("both copies have it", kept::isDone);
         net.goOn(2);
+    }
+
+    @Test
+    void aRepeatIsNotAcknowledgedWhileTheMessageWaitsForABusyDisk() {
+        TestClient witness = TestClient.clean("witness");
+        connect(witness, 2);
+        witness.subscribe("#", QoS.AT_MOST_ONCE).join();
+        Session session = brokers.broker(2).registry().get("subscriber");
+        CompletableFuture<Void> kept = new CompletableFuture<>();
+        session.loop().execute(() -> session.records().whenKept(() -> kept.complete(null)));
+        kept.join();
+        brokers.setRoom(2, false);
+        session.loop()
+                .execute(() -> session.context().delivery().keeping().journal().whenKept(() -> {}));
+        net.settle();
+
+        publisher.publish("t", "first", QoS.EXACTLY_ONCE);
+        until("it is at the node of the subscriber", () -> witness.taken().contains("first"));
+        connect(publisher, 3);
+        for (String text : List.of("behind the repeat", "behind its answer")) {
+            publisher.publish("other", text, QoS.EXACTLY_ONCE);
+            until(text, () -> witness.taken().contains(text));
+        }
+        net.settle();
+        assertThat(publisher.acknowledged()).isEmpty();
+
+        brokers.setRoom(2, true);
+        expect("first");
+        until("it is acknowledged", publisher::isQuiet);
+    }
+
+    @Test
+    void nothingIsLostWhenThePlugInThatFollowsAnUpdateAppliesTheLogFromItsBeginning() {
+        leaveWaiting("waits");
+        NodeRef life = net.ref(2);
+        Runnable end = net.update(2);
+        publisher.publish("t", "meanwhile", QoS.EXACTLY_ONCE);
+
+        StateMachine machine = brokers.broker(2).cluster().stateMachine();
+        machine.leaveBookmark("not taken");
+        machine.reset();
+        assertThat(machine.takeBookmark()).isEmpty();
+        end.run();
+
+        until("it has another life", () -> net.ref(2) != null && !net.ref(2).equals(life));
+        assertThat(connect(subscriber, 2)).isTrue();
+        expect("waits", "meanwhile");
     }
 
     @Test

@@ -12,8 +12,10 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
 
@@ -75,6 +77,27 @@ class CrashTest {
         for (long seed = first; seed < first + ROUNDS; seed++) {
             round(seed);
         }
+        thread.shutdown();
+    }
+
+    @Test
+    @Timeout(45)
+    void aFullDiskHoldsUpNeitherTheEndOfItsStorageNorPublishersAfterwards() throws Exception {
+        Life life = new Life(new MemoryJournal(this::disk), 1 << 30);
+        SessionLoop loop = life.loops.all().get(0);
+        TestClient away = new TestClient("away");
+        TestClient publisher = TestClient.clean("publisher");
+        away.connect(life.broker, loop).get();
+        away.subscribe("t", QoS.AT_LEAST_ONCE).get();
+        away.turnDeaf();
+        publisher.connect(life.broker, loop).get();
+        life.journal.setRoom(false);
+        publisher.publish("t", "waits", QoS.AT_LEAST_ONCE);
+
+        life.broker.keeper().leave(life.journal);
+
+        TestNet.until("it is acknowledged, as without a storage", publisher::isQuiet);
+        life.end();
         thread.shutdown();
     }
 

@@ -11,11 +11,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.wire.KeptProto;
 
 /** Whole brokers of one cluster in this process, each with a disk that outlives it. Used by the thread of a test. */
 final class TestBrokers implements AutoCloseable {
@@ -99,6 +101,14 @@ final class TestBrokers implements AutoCloseable {
         disks.get(node).whenKept(() -> {});
     }
 
+    /** Whether a copy on the disk of a node has such a record. */
+    boolean hasKept(long node, Predicate<KeptProto> kind) {
+        return disks.get(node).kept().values().stream()
+                .map(MemoryJournal::parse)
+                .map(record -> MemoryJournal.parse(record.getCopy().getRecord().toByteArray()))
+                .anyMatch(kind);
+    }
+
     Broker broker(long node) {
         return lives.get(node).broker();
     }
@@ -151,6 +161,6 @@ final class TestBrokers implements AutoCloseable {
     public void close() {
         net.close();
         lives.values().forEach(TestBrokers::end);
-        writer.shutdown();
+        writer.shutdownNow();
     }
 }

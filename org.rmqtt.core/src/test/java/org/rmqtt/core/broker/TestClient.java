@@ -22,6 +22,7 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -36,6 +37,7 @@ import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.Will;
 
 /**
  * An MQTT 3.1.1 client with a persistent session, that keeps its own side of it as the specification says, over any number of
@@ -52,7 +54,7 @@ final class TestClient {
 
     /** A queue has room for all that publishers send again and again. */
     private static final ConnectionPolicy POLICY = new ConnectionPolicy(
-            ConnectionPolicy.DEFAULT.access(),
+            new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
             ConnectionPolicy.DEFAULT.keepAlive(),
             new ConnectionPolicy.Delivery(16, 20_000, 0, Duration.ofSeconds(1), Duration.ZERO),
             ConnectionPolicy.DEFAULT.limits(),
@@ -67,6 +69,7 @@ final class TestClient {
     private int lastId;
     private boolean isDeaf;
     private boolean isClean;
+    private Will will;
     private Line line;
 
     /** A message that this client has published; released when PUBREC has come. */
@@ -83,6 +86,26 @@ final class TestClient {
         return client;
     }
 
+    /** A message that comes from no connection, as a client reads it. */
+    static Message message(String topic, String text, QoS qos, long number) {
+        return new Message(
+                topic,
+                (text + PADDING).getBytes(StandardCharsets.UTF_8),
+                qos,
+                false,
+                MessageProperties.NONE,
+                new Origin(Origin.Kind.CUSTOM, 1, "somebody", null, null),
+                System.currentTimeMillis(),
+                number);
+    }
+
+    /** Its connections have a will; before the first. */
+    TestClient withWill(String topic, String text, QoS qos) {
+        will = new Will(
+                topic, (text + PADDING).getBytes(StandardCharsets.UTF_8), qos, false, 0, MessageProperties.NONE);
+        return this;
+    }
+
     /** Connects to a broker; completes with whether the session was there, or fails if the broker refuses. */
     synchronized CompletableFuture<Boolean> connect(Broker broker, SessionLoop loop) {
         Line fresh = new Line(loop);
@@ -90,7 +113,7 @@ final class TestClient {
         isDeaf = false;
         loop.execute(() -> {
             fresh.handler = broker.gate().open(fresh);
-            fresh.handler.onPacket(new Connect(MqttVersion.V3_1_1, id, isClean, 0, null, null, null, PropertySet.NONE));
+            fresh.handler.onPacket(new Connect(MqttVersion.V3_1_1, id, isClean, 0, null, null, will, PropertySet.NONE));
         });
         return fresh.connected;
     }

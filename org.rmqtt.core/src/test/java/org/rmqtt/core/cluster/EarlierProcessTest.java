@@ -14,6 +14,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptInboxCopies;
 import org.rmqtt.core.keep.MemoryJournal;
@@ -98,7 +99,8 @@ class EarlierProcessTest {
 
     private static void useForCopies(TestNode node, MemoryJournal journal) {
         try {
-            new Keeper(List.of(new KeptInboxCopies(node.cluster.copies(), () -> {}, () -> false))).use(journal);
+            new Keeper(List.of(new KeptInboxCopies(node.cluster.copies(), () -> {}, () -> false)), new Passage())
+                    .use(journal);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -119,6 +119,19 @@ public final class TestNet implements AutoCloseable {
         cluster.unsetLog(cluster.log(), ends);
     }
 
+    /** The plug-in of a node goes for an update; gives what brings it back. */
+    public Runnable update(long id) {
+        Place place = place(id);
+        place.cluster.suspendLog(place.cluster.log());
+        isolate(id);
+        place.cluster.setNetwork(null);
+        return () -> {
+            place.cluster.setNetwork(new Network(place));
+            heal(id);
+            place.cluster.setLog(new Log(place));
+        };
+    }
+
     /** The present life of a node, or null. */
     public NodeRef ref(long id) {
         return place(id).cluster.member();

@@ -16,6 +16,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.keep.Keeper;
 import org.rmqtt.core.keep.KeptClients;
 import org.rmqtt.core.keep.KeptInboxCopies;
@@ -87,7 +88,8 @@ public final class TestNode implements AutoCloseable {
                         hooks,
                         new Events(counters, hooks),
                         retained,
-                        new DelayedMessages(loop, (message, then) -> {}, new MemoryBudget(1 << 20)),
+                        new DelayedMessages(
+                                loop, (message, drop, then) -> {}, new MemoryBudget(1 << 20), new Passage()),
                         side,
                         wills),
                 loop,
@@ -110,9 +112,13 @@ public final class TestNode implements AutoCloseable {
                 new PublisherHold(hold -> held = hold)));
         KeptClients clients = new KeptClients(cluster);
         KeptInboxes inboxes = new KeptInboxes(nodeDelivery, loops.all(), registry, clients::sessionOf);
-        keeper = new Keeper(List.of(clients));
-        all = new Keeper(List.of(
-                clients, new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember), inboxes));
+        keeper = new Keeper(List.of(clients), new Passage());
+        all = new Keeper(
+                List.of(
+                        clients,
+                        new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),
+                        inboxes),
+                new Passage());
         cluster.keptBy(clients);
         cluster.startAlone();
     }

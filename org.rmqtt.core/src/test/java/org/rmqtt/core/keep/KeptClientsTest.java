@@ -18,6 +18,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
@@ -42,7 +43,7 @@ class KeptClientsTest {
         Node(long[] now) {
             this.now = now;
             kept = new KeptClients(this, () -> now[0]);
-            keeper = new Keeper(List.of(kept));
+            keeper = new Keeper(List.of(kept), new Passage());
             replace((empty, ref, isHere) -> {});
         }
 

@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.DelayedRecord;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.memory.MemoryBudget;
 
@@ -31,14 +32,16 @@ class KeptDelayedTest {
     private final class Process {
         final List<String> published = new ArrayList<>();
         final List<Runnable> accepted = new ArrayList<>();
+        final Passage passage = new Passage();
         final DelayedMessages messages = new DelayedMessages(
                 loop,
-                (message, then) -> {
+                (message, drop, then) -> {
                     published.add(message.topic());
                     accepted.add(then);
                 },
-                new MemoryBudget(1 << 20));
-        final Keeper keeper = new Keeper(List.of(new KeptDelayed(messages)));
+                new MemoryBudget(1 << 20),
+                passage);
+        final Keeper keeper = new Keeper(List.of(new KeptDelayed(messages)), passage);
 
         Process(MemoryJournal journal) throws IOException {
             keeper.use(journal);
@@ -90,8 +93,8 @@ class KeptDelayedTest {
     void aMessageWaitsInTheNextProcessToo() throws IOException {
         MemoryJournal journal = new MemoryJournal();
         Process before = new Process(journal);
-        before.messages.add(message("waits"), 3600);
-        before.messages.add(message("now"), 0);
+        before.messages.add(message("waits"), 3600, null);
+        before.messages.add(message("now"), 0, null);
         settle();
         assertEquals(List.of("now"), before.published);
         before.accepted.forEach(Runnable::run);
@@ -107,10 +110,10 @@ class KeptDelayedTest {
     void aJournalThatComesBackHasWhatWaitsNow() throws IOException {
         MemoryJournal journal = new MemoryJournal(Runnable::run);
         Process process = new Process(journal);
-        process.messages.add(message("before"), 3600);
+        process.messages.add(message("before"), 3600, null);
         process.keeper.leave(journal);
         journal.write();
-        process.messages.add(message("meanwhile"), 3600);
+        process.messages.add(message("meanwhile"), 3600, null);
         MemoryJournal again = journal.crash();
         process.keeper.use(again);
         again.write();

@@ -16,6 +16,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.retain.RetainedMessages;
 
 class KeptRetainedTest {
@@ -23,7 +24,7 @@ class KeptRetainedTest {
     private static final class Process {
         final RetainedMessages retained = new RetainedMessages();
         final KeptRetained kept = new KeptRetained(retained);
-        final Keeper keeper = new Keeper(List.of(kept));
+        final Keeper keeper = new Keeper(List.of(kept), new Passage());
 
         Process(MemoryJournal journal) throws IOException {
             keeper.use(journal);

@@ -1,13 +1,17 @@
 package org.rmqtt.core.keep;
 
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.wire.KeptProto;
 
 /**
  * A journal whose disk is a map. By hand, a test says when it writes; otherwise it writes on the given thread whenever
@@ -23,6 +27,11 @@ public final class MemoryJournal implements Journal {
     private boolean room = true;
     private long last;
     private int held;
+
+    /** What a crash could have left, and the records that were dropped, since {@link #watch}; both null before. */
+    private List<MemoryJournal> moments;
+
+    private List<KeptProto> gone;
 
     /** One that writes when {@link #write} is called, and reads then, too. */
     public MemoryJournal() {
@@ -42,6 +51,7 @@ public final class MemoryJournal implements Journal {
     @Override
     public synchronized long append(JournalRecord record) {
         appended.put(++last, record);
+        changed();
         return last;
     }
 
@@ -50,9 +60,14 @@ public final class MemoryJournal implements Journal {
         if (number < 1 || number > last) {
             throw new IllegalArgumentException("no record has the number " + number);
         }
-        if (appended.remove(number) == null) {
+        JournalRecord unwritten = appended.remove(number);
+        if (unwritten == null) {
             dropped.add(number);
         }
+        if (gone != null) {
+            gone.add(parse(unwritten == null ? disk.get(number) : unwritten.bytes()));
+        }
+        changed();
     }
 
     @Override
@@ -63,6 +78,7 @@ public final class MemoryJournal implements Journal {
         action.run();
         synchronized (this) {
             held--;
+            changed();
         }
         whenKept(() -> {});
     }
@@ -145,6 +161,39 @@ public final class MemoryJournal implements Journal {
         next.disk.putAll(disk);
         next.last = last;
         return next;
+    }
+
+    /** From now on it writes after every change, and remembers each moment. */
+    public synchronized void watch() {
+        moments = new ArrayList<>();
+        gone = new ArrayList<>();
+        changed();
+    }
+
+    private void changed() {
+        if (moments != null && held == 0) {
+            writeUntold();
+            moments.add(crash());
+        }
+    }
+
+    /** What the next process finds, for each moment since {@link #watch}. */
+    public synchronized List<MemoryJournal> moments() {
+        return List.copyOf(moments);
+    }
+
+    /** Whether such a record has been dropped since {@link #watch}, and that is written. */
+    public synchronized boolean hasDropped(Predicate<KeptProto> kind) {
+        return held == 0 && gone.stream().anyMatch(kind);
+    }
+
+    /** What a record says. */
+    public static KeptProto parse(byte[] record) {
+        try {
+            return KeptProto.parseFrom(record);
+        } catch (InvalidProtocolBufferException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** What is on the disk, by number. */

@@ -3,6 +3,7 @@ package org.rmqtt.core.plugin;
 import java.lang.reflect.Proxy;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.ServiceReference;
+import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
 
 /** Hangs services into a broker that runs without a framework. */
@@ -14,6 +15,13 @@ public final class TestHooks {
     public static void add(Hooks hooks, Authorizer authorizer) {
         hooks.authorizers().add(answering(ServiceReference.class, answering(Bundle.class, "test")), authorizer);
         hooks.accessChanged();
+    }
+
+    /** The one interceptor. */
+    @SuppressWarnings("unchecked")
+    public static void intercept(Hooks hooks, PublishInterceptor interceptor) {
+        hooks.publishInterceptors()
+                .add(answering(ServiceReference.class, answering(Bundle.class, "test")), interceptor);
     }
 
     private static <T> T answering(Class<T> type, Object answer) {

@@ -48,6 +48,14 @@ class TakenNumbersTest {
         assertThat(numbers.has(message(ROW + 3), null)).isTrue();
     }
 
+    @Test
+    void aMessageThatComesBehindALaterOneIsKnownForThat() {
+        assertThat(numbers.got(message(ROW + 1), null)).isFalse();
+        assertThat(numbers.got(message(ROW + 3), null)).isFalse();
+        assertThat(numbers.got(message(ROW + 2), null)).isTrue();
+        assertThat(numbers.got(message(ROW + 4), null)).isFalse();
+    }
+
     /** What a session has had by turns, and asks for after another node has gone on with what the records say. */
     @Test
     void exactlyWhatWasMissingIsMissingElsewhere() {

@@ -1,12 +1,19 @@
 package org.rmqtt.itest.arch;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
@@ -67,6 +74,31 @@ class ArchitectureIT {
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.io..", "java.nio..", "java.util.concurrent..")
                 .check(ALL);
+    }
+
+    /** From Java 25 on it has a single thread on two processors, and any plug-in may block that. */
+    @Test
+    void nothingWaitsForTheCommonPool() throws IOException {
+        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
+            List<Path> classes = modules.map(module -> module.resolve("target/classes"))
+                    .filter(Files::isDirectory)
+                    .toList();
+            noClasses()
+                    .that()
+                    .resideOutsideOfPackages("org.rmqtt.bench..", "org.rmqtt.framework.test..")
+                    .should()
+                    .callMethodWhere(describe("the common pool does the work", ArchitectureIT::usesTheCommonPool))
+                    .check(new ClassFileImporter().importPaths(classes));
+        }
+    }
+
+    private static boolean usesTheCommonPool(JavaMethodCall call) {
+        String name = call.getName();
+        return name.matches("commonPool|parallel|parallelStream")
+                || call.getTargetOwner().isAssignableTo(CompletionStage.class)
+                        && name.matches(".*Async|delayedExecutor")
+                        && call.getTarget().getRawParameterTypes().stream()
+                                .noneMatch(type -> type.isEquivalentTo(Executor.class));
     }
 
     @Test

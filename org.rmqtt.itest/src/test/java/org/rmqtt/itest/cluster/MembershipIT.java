@@ -3,7 +3,6 @@ package org.rmqtt.itest.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -15,7 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
@@ -109,20 +107,10 @@ class MembershipIT {
                 nodes.writePluginFile(i, 3);
                 nodes.await(i, "node 4 is removed");
             }
-            awaitAny("membership has changed: node 4 is removed");
+            nodes.awaitAny("membership has changed: node 4 is removed", 1, 2, 3);
             assertOneBroker(1, 2, 3);
             assertThat(stays.stayedConnected()).isTrue();
         }
-    }
-
-    /** Waits until one of the nodes has said something. */
-    private static void awaitAny(String text) throws Exception {
-        CompletableFuture<?>[] each = new CompletableFuture<?>[3];
-        for (int i = 1; i <= 3; i++) {
-            BrokerProcess node = nodes.node(i);
-            each[i - 1] = CompletableFuture.runAsync(() -> node.awaitLine(line -> line.contains(text)));
-        }
-        CompletableFuture.anyOf(each).get();
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.rmqtt.itest.fixture.CommonBroker.port;
 import static org.rmqtt.itest.fixture.CommonBroker.unique;
 
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -110,6 +111,20 @@ class WillIT {
                 assertThat(will.isRetained()).isTrue();
             }
             later.expectNothing();
+        }
+    }
+
+    /** [MQTT3-3.3.1-6], [MQTT5-3.3.1-9]. */
+    @ParameterizedTest
+    @CsvSource({"4, 1", "4, 2", "5, 1", "5, 2"})
+    void aRetainedOneDoesNotKeepOtherRetainedMessagesFromAPersistentSession(int level, int qos) throws IOException {
+        String other = unique("other/");
+        watcher.retain(other, qos, "there");
+        Peer.of(level, id).will(topic, "gone", qos, true).connect(port()).close();
+        watcher.take();
+        try (Peer later = Peer.of(level, unique("later")).resume().connect(port())) {
+            later.subscribe(Props.none(), qos, topic, other);
+            assertThat(List.of(later.receive().text(), later.receive().text())).containsExactly("gone", "there");
         }
     }
 

@@ -39,7 +39,8 @@ class HttpApiBadInputIT {
     static void start() throws Exception {
         broker = BrokerProcess.in(directory)
                 .plugin(NAME, "max_body_size = \"100KB\"\n")
-                .plugin("rmqtt-sys-topic", "publish_qos = 1\n")
+                // its figures would count as published messages
+                .plugin("rmqtt-sys-topic", "publish_qos = 1\npublish_interval = \"1d\"\n")
                 .start();
         api = new Api(broker);
         witness = Client.clean("witness", broker.port());

@@ -274,7 +274,7 @@ final class Plugins implements PluginRegistry {
     private void stop(String name, Bundle bundle) throws BundleException {
         switches.turnOff(name);
         if (names(bundle).stream().noneMatch(switches::isOn)) {
-            bundle.stop(Bundle.STOP_TRANSIENT);
+            bundle.stop();
         }
     }
 
@@ -282,7 +282,10 @@ final class Plugins implements PluginRegistry {
     private static void start(Bundle bundle) throws BundleException {
         for (int tries = 1; ; tries++) {
             try {
+                // at once, also while the start level changes; then the mark, by which the core tells an update from a
+                // stop
                 bundle.start(Bundle.START_TRANSIENT);
+                bundle.start();
                 return;
             } catch (BundleException e) {
                 if (tries == LOCK_TRIES || !String.valueOf(e.getMessage()).contains("global lock")) {

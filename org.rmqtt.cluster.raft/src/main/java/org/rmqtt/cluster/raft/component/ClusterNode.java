@@ -394,6 +394,7 @@ public final class ClusterNode implements AutoCloseable {
         waiting.shutdownNow();
         closeServer();
         Threads.end(snapshots);
+        replica.end();
         network.close();
         ready.completeExceptionally(new IllegalStateException("the cluster plug-in stops"));
     }

@@ -42,7 +42,7 @@ final class Leadership {
         }
         return lower(members, own.get(), to.get().priority())
                 // not on the thread that tells of the change: Ratis would wait for itself
-                .thenComposeAsync(lowered -> done(() -> node.transferTo(to.get())))
+                .thenComposeAsync(lowered -> done(() -> node.transferTo(to.get())), Leadership::aside)
                 .handle((done, failure) -> {
                     going.set(false);
                     if (failure != null) {
@@ -50,6 +50,12 @@ final class Leadership {
                     }
                     return null;
                 });
+    }
+
+    private static void aside(Runnable task) {
+        Thread thread = new Thread(task, "rmqtt-raft-transfer");
+        thread.setDaemon(true);
+        thread.start();
     }
 
     private CompletableFuture<Void> lower(List<Peer> members, Peer own, int most) {

@@ -3,6 +3,8 @@ package org.rmqtt.cluster.raft.server;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.api.cluster.StateMachine;
 
@@ -11,6 +13,9 @@ import org.rmqtt.api.cluster.StateMachine;
  * one stopped. The fields are written by the applier of the one server that is open.
  */
 public final class Replica {
+    /** Cluster, term and index. Other releases read it: it stays as it is. */
+    private static final Pattern BOOKMARK = Pattern.compile("([-0-9a-f]{36}) (\\d+) (\\d+)");
+
     private final StateMachine machine;
     private final LongAdder commands = new LongAdder();
     private final LongAdder bytes = new LongAdder();
@@ -20,9 +25,21 @@ public final class Replica {
     private volatile String broken;
     private volatile Consumer<TermIndex> onApplied = at -> {};
 
-    /** A replica that has not begun. */
+    /** A replica that goes on where the one before has {@linkplain #end ended}, or has not begun. */
     public Replica(StateMachine machine) {
         this.machine = machine;
+        Matcher bookmark = BOOKMARK.matcher(machine.takeBookmark());
+        if (bookmark.matches()) {
+            cluster = UUID.fromString(bookmark.group(1));
+            last = TermIndex.valueOf(Long.parseLong(bookmark.group(2)), Long.parseLong(bookmark.group(3)));
+        }
+    }
+
+    /** Nothing is applied any more by this object. */
+    public void end() {
+        if (broken == null && cluster != null && last != null) {
+            machine.leaveBookmark(cluster + " " + last.getTerm() + " " + last.getIndex());
+        }
     }
 
     StateMachine machine() {

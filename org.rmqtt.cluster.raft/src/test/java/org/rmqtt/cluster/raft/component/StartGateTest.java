@@ -33,7 +33,9 @@ class StartGateTest {
             Identity.fresh(1).in(UUID.randomUUID(), Map.of()).asMember();
 
     private final Replica replica = new Replica((StateMachine) Proxy.newProxyInstance(
-            StateMachine.class.getClassLoader(), new Class<?>[] {StateMachine.class}, (proxy, method, args) -> 1));
+            StateMachine.class.getClassLoader(),
+            new Class<?>[] {StateMachine.class},
+            (proxy, method, args) -> method.getReturnType() == String.class ? "" : 1));
 
     private Optional<Standing> standing(Map<Long, IOException> failures) throws IOException {
         PeerNetwork network = (PeerNetwork) Proxy.newProxyInstance(

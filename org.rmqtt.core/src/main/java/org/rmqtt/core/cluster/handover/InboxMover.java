@@ -70,6 +70,8 @@ public final class InboxMover implements StateObserver, Inboxes {
     /** Whether this node follows the shared state of a cluster. */
     private volatile boolean isMember;
 
+    private volatile boolean rests;
+
     /**
      * The mover of this node.
      *
@@ -165,13 +167,21 @@ public final class InboxMover implements StateObserver, Inboxes {
     private void lookAsAsked() {
         looksSoon.set(false);
         look();
-        if (keeper.hasMore()) {
+        if (!rests && keeper.hasMore()) {
             lookIn(AGAIN_MILLIS);
         }
     }
 
+    /** Whether this node is without a network for a moment: then it is not the others that are silent. Any thread. */
+    public void rest(boolean isResting) {
+        rests = isResting;
+    }
+
     /** Looks whether each inbox of this node has two copies, and does something about it; the cluster's thread. */
     public void look() {
+        if (rests) {
+            return;
+        }
         if (isMember) {
             List<NodeRef> heard =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();

@@ -223,7 +223,8 @@ public final class DiskJournal implements Journal, Closeable {
         while (rest == Rest.LINGERS && !isClosing && !groups.isAwaited() && System.nanoTime() < end) {
             LockSupport.parkNanos(this, end - System.nanoTime());
         }
-        while (groups.isHeld()) {
+        // whoever lets go wakes it
+        for (rest = Rest.LINGERS; groups.isHeld(); rest = Rest.LINGERS) {
             LockSupport.parkNanos(this, LINGER_NANOS);
         }
         rest = Rest.NONE;
