@@ -17,6 +17,7 @@
 
   <modules>
     <module>cnf</module>
+    <module>org.rmqtt.test.support</module>
     <module>org.rmqtt.api</module>
     <module>org.rmqtt.wire</module>
     <module>org.rmqtt.core</module>

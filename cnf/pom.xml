@@ -21,8 +21,8 @@
     <!-- the launcher of 7.1.0 sets a security policy, which Java 24 and later refuse -->
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
-    <!-- against hangs: the end-to-end tests take 15 minutes on two cores, and over 20 if others use these too -->
-    <test.timeout.seconds>2400</test.timeout.seconds>
+    <!-- detects hangs; a busy host can double the time of the end-to-end tests -->
+    <test.timeout.seconds>4200</test.timeout.seconds>
     <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon;
          and what a test starts at once is to run at once, whatever the Java release and the number of processors -->
     <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
@@ -100,6 +100,7 @@
     <junit.version>5.11.4</junit.version>
     <osgi-test.version>1.3.0</osgi-test.version>
     <assertj.version>3.27.7</assertj.version>
+    <awaitility.version>4.3.0</awaitility.version>
     <jqwik.version>1.9.2</jqwik.version>
     <archunit.version>1.4.1</archunit.version>
     <hivemq-client.version>1.3.7</hivemq-client.version>

@@ -27,6 +27,7 @@
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-native-unix-common</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-epoll</artifactId></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-transport-classes-io_uring</artifactId></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
@@ -37,7 +38,6 @@
     <slow.tests>**/core/broker/*Test, **/core/cluster/**/*Test, **/*SimulationTest</slow.tests>
     <!-- counts that .ci/soak raises -->
     <rmqtt.simulation.seeds>200</rmqtt.simulation.seeds>
-    <rmqtt.seed>0</rmqtt.seed>
   </properties>
 
   <build>
@@ -48,7 +48,6 @@
           <excludes><exclude>${slow.tests}</exclude></excludes>
           <systemPropertyVariables>
             <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
-            <rmqtt.seed>${rmqtt.seed}</rmqtt.seed>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -57,11 +56,8 @@
         <configuration>
           <includes><include>${slow.tests}</include></includes>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <!-- most of them wait for something -->
-          <forkCount>3</forkCount>
           <systemPropertyVariables>
             <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
-            <rmqtt.seed>${rmqtt.seed}</rmqtt.seed>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -15,6 +15,7 @@
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>run</artifactId><version>${project.version}</version><type>pom</type></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.plugin.template</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId></dependency>

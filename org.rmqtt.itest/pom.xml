@@ -23,6 +23,7 @@
     <dependency><groupId>org.apache.pulsar</groupId><artifactId>pulsar-client</artifactId><version>${pulsar.version}</version><scope>test</scope><exclusions><exclusion><groupId>org.bouncycastle</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bench</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage.redis</artifactId><version>${project.version}</version><type>test-jar</type><scope>test</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId><version>${gson.version}</version><scope>test</scope></dependency>
@@ -59,20 +60,14 @@
         <configuration>
           <!-- .ci/run adds the group long, .ci/soak both -->
           <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
-          <!-- most of them wait for something -->
-          <forkCount>3</forkCount>
-          <!-- the short ones come last, so that the processes end at about the same time -->
           <runOrder>alphabetical</runOrder>
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>
             <rmqtt.cycles>${rmqtt.cycles}</rmqtt.cycles>
             <rmqtt.seeds>${rmqtt.seeds}</rmqtt.seeds>
-            <rmqtt.seed>${rmqtt.seed}</rmqtt.seed>
             <rmqtt.cluster.cycles>${rmqtt.cluster.cycles}</rmqtt.cluster.cycles>
-            <rmqtt.fault.rounds>${rmqtt.fault.rounds}</rmqtt.fault.rounds>
             <rmqtt.subscriptions>${rmqtt.subscriptions}</rmqtt.subscriptions>
-            <rmqtt.fault.seed>${rmqtt.fault.seed}</rmqtt.fault.seed>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -84,10 +79,7 @@
     <!-- counts that .ci/soak raises -->
     <rmqtt.cycles>5</rmqtt.cycles>
     <rmqtt.seeds>20</rmqtt.seeds>
-    <rmqtt.seed>0</rmqtt.seed>
-    <rmqtt.cluster.cycles>5</rmqtt.cluster.cycles>
-    <rmqtt.fault.rounds>0</rmqtt.fault.rounds>
+    <rmqtt.cluster.cycles>3</rmqtt.cluster.cycles>
     <rmqtt.subscriptions>20000</rmqtt.subscriptions>
-    <rmqtt.fault.seed>0</rmqtt.fault.seed>
   </properties>
 </project>

@@ -2,6 +2,7 @@ package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -68,15 +68,15 @@ class ConfigIT {
 
     /** The sessions of the test before may be about to end. */
     private void connectWhenThereIsRoom(String id) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        int answer = -1;
-        while (answer != 0 && System.nanoTime() < deadline) {
-            RawClient client = new RawClient(broker.port());
-            clients.add(client);
-            client.send(0x10, RawClient.connectBody5(id, true));
-            answer = client.expect(2).at(1);
-        }
-        assertThat(answer).as("the CONNACK for the first client").isZero();
+        until(
+                "the first client is accepted",
+                () -> {
+                    RawClient client = new RawClient(broker.port());
+                    clients.add(client);
+                    client.send(0x10, RawClient.connectBody5(id, true));
+                    return client.expect(2).at(1);
+                },
+                reason -> reason == 0);
     }
 
     private void append(String line) throws IOException {

@@ -1,6 +1,7 @@
 package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import com.hivemq.client.mqtt.datatypes.MqttQos;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
@@ -14,7 +15,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.jar.JarEntry;
@@ -137,13 +137,13 @@ class HotDeployIT {
 
     /** A plug-in works from the moment when its service is there, a little after it says so: publishes until it shows. */
     private static void publishUntil(RawClient client, String topic, int reason) throws IOException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        int answer = -1;
-        for (int id = 1; answer != reason && System.nanoTime() < deadline; id = id % 60_000 + 1) {
-            client.send(0x32, new RawClient.Body().text(topic).number(id).bytes(0, 'x'));
-            answer = client.expect(4).at(2);
-        }
-        assertThat(answer).as("the answer to %s", topic).isEqualTo(reason);
+        until(
+                "the PUBACK for " + topic + " has reason " + reason,
+                () -> {
+                    client.send(0x32, new RawClient.Body().text(topic).number(1).bytes(0, 'x'));
+                    return client.expect(4).at(2);
+                },
+                answer -> answer == reason);
     }
 
     @Test
@@ -155,12 +155,7 @@ class HotDeployIT {
                 .subscribeWith()
                 .topicFilter("work")
                 .qos(MqttQos.AT_LEAST_ONCE)
-                .callback(publish -> {
-                    synchronized (received) {
-                        received.add(Integer.parseInt(new String(publish.getPayloadAsBytes())));
-                        received.notifyAll();
-                    }
-                })
+                .callback(publish -> received.add(Integer.parseInt(new String(publish.getPayloadAsBytes()))))
                 .send()
                 .join();
         AtomicBoolean done = new AtomicBoolean();
@@ -187,15 +182,10 @@ class HotDeployIT {
         publishing.join();
         int all = acknowledged.get();
         assertThat(all).isPositive();
-        synchronized (received) {
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-            while (received.size() < all && System.nanoTime() < deadline) {
-                received.wait(100);
-            }
-        }
-        long missing =
-                IntStream.range(0, all).filter(i -> !received.contains(i)).count();
-        assertThat(missing).as("acknowledged messages that did not arrive").isZero();
+        until(
+                "no acknowledged message is missing",
+                () -> IntStream.range(0, all).filter(i -> !received.contains(i)).count(),
+                missing -> missing == 0);
     }
 
     private void cycle(int i) throws Exception {

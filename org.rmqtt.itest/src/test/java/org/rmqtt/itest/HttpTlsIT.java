@@ -1,6 +1,7 @@
 package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.await;
 
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -14,7 +15,6 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.KeyStore;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,6 @@ import org.rmqtt.itest.fixture.Client;
 
 /** TLS of the HTTP server: it comes and goes while the broker runs, and wrong files change nothing. */
 class HttpTlsIT {
-    private static final long PATIENCE_SECONDS = 30;
 
     @TempDir
     Path directory;
@@ -43,22 +42,14 @@ class HttpTlsIT {
 
     /** Jetty starts anew on a thread of its own and says nothing; a request that falls into its end has no answer. */
     private static void awaitLive(HttpClient client, String scheme, int port) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
         URI uri = URI.create(scheme + "://127.0.0.1:" + port + "/api/v1/health/live");
         HttpRequest request =
                 HttpRequest.newBuilder(uri).timeout(Duration.ofSeconds(5)).build();
-        while (true) {
-            try {
-                HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-                if (answer.statusCode() == 200) {
-                    return;
-                }
-            } catch (IOException e) {
-                if (System.nanoTime() - deadline > 0) {
-                    throw new AssertionError("no answer over " + scheme, e);
-                }
-            }
-        }
+        await("the API answers over " + scheme)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> client.send(request, HttpResponse.BodyHandlers.discarding())
+                                .statusCode()
+                        == 200);
     }
 
     @Test

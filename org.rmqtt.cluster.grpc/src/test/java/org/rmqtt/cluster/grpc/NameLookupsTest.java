@@ -1,8 +1,8 @@
 package org.rmqtt.cluster.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.cluster.grpc.Node.await;
 import static org.rmqtt.cluster.grpc.Node.settings;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -45,7 +45,7 @@ class NameLookupsTest {
                 one.network.send(3, lane, Node.frame(0));
                 one.network.send(4, lane, Node.frame(0));
             }
-            await("both names are looked up", () -> asked.containsAll(List.of("slow.test", "slower.test")));
+            until("both names are looked up", () -> asked.containsAll(List.of("slow.test", "slower.test")));
             for (int i = 0; i < 8; i++) {
                 one.network.reconnect(3);
                 one.network.send(3, i % 2, Node.frame(0));
@@ -57,7 +57,7 @@ class NameLookupsTest {
                     .get(9, TimeUnit.SECONDS);
             assertThat(answer).isEqualTo(Node.frame(7));
             one.send(2, 0, 1);
-            await("a node whose name is found gets frames", () -> two.frames.equals(List.of(1)));
+            until("a node whose name is found gets frames", () -> two.frames.equals(List.of(1)));
             assertThat(asked.stream().filter("slow.test"::equals))
                     .as("under way at a time")
                     .hasSize(1);
@@ -66,7 +66,7 @@ class NameLookupsTest {
                     new Node(settings(3, Map.of(3L, "127.0.0.1" + port(addresses, 3), 1L, numbers.get(1L))))) {
                 answers.countDown();
                 one.send(3, 0, 2);
-                await("the other one is found when the service answers", () -> three.frames.equals(List.of(2)));
+                until("the other one is found when the service answers", () -> three.frames.equals(List.of(2)));
             }
         }
     }
@@ -89,7 +89,7 @@ class NameLookupsTest {
         try (Node one = new Node(settings(1, addresses), service);
                 Node two = new Node(settings(2, numbers))) {
             one.send(2, 0, 1);
-            await("it has come", () -> two.frames.equals(List.of(1)));
+            until("it has come", () -> two.frames.equals(List.of(1)));
         }
     }
 }

@@ -1,6 +1,6 @@
 package org.rmqtt.cluster.grpc;
 
-import static org.assertj.core.api.Assertions.fail;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -10,8 +10,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Handle;
@@ -76,17 +74,7 @@ final class Node implements PeerListener, AutoCloseable {
 
     /** Sends a frame as soon as the lane takes it. */
     void send(long to, int lane, int number) {
-        await("lane " + lane + " to " + to + " takes " + number, () -> network.send(to, lane, frame(number)));
-    }
-
-    static void await(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                fail("not within 20 s: " + what);
-            }
-            LockSupport.parkNanos(2_000_000);
-        }
+        until("lane " + lane + " to " + to + " takes " + number, () -> network.send(to, lane, frame(number)));
     }
 
     @Override

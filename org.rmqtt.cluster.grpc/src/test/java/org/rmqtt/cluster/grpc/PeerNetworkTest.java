@@ -2,8 +2,8 @@ package org.rmqtt.cluster.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.rmqtt.cluster.grpc.Node.await;
 import static org.rmqtt.cluster.grpc.Node.settings;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ class PeerNetworkTest {
 
     @AfterEach
     void leavesNoThread() {
-        await("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
+        until("no thread is left", () -> Thread.getAllStackTraces().keySet().stream()
                 .noneMatch(thread -> thread.getName().startsWith("rmqtt-peer")
                         || thread.getName().startsWith("grpc-")));
     }
@@ -35,7 +35,7 @@ class PeerNetworkTest {
         try (Node one = new Node(settings(1, addresses));
                 Node two = new Node(settings(2, addresses))) {
             IntStream.range(0, 5000).forEach(number -> one.send(2, 3, number));
-            await("all have come", () -> two.frames.size() == 5000);
+            until("all have come", () -> two.frames.size() == 5000);
             assertThat(two.frames)
                     .containsExactlyElementsOf(IntStream.range(0, 5000).boxed().toList());
             assertThat(one.events).contains("open 2/0", "open 2/3");
@@ -51,10 +51,10 @@ class PeerNetworkTest {
             for (int number = 0; number < 100; number++) {
                 one.send(2, 3, number);
                 int last = number;
-                await("it has come", () -> two.frames.size() == last + 1);
+                until("it has come", () -> two.frames.size() == last + 1);
                 assertThat(two.network.reply(1, 3, Node.frame(number))).isTrue();
             }
-            await("all replies have come", () -> one.replies.size() == 100);
+            until("all replies have come", () -> one.replies.size() == 100);
             assertThat(one.replies)
                     .containsExactlyElementsOf(IntStream.range(0, 100)
                             .mapToObj(number -> "2/3 " + number)
@@ -66,7 +66,7 @@ class PeerNetworkTest {
     void takesNoMoreThanTheWindowAndSaysWhenItDoesAgain() throws IOException {
         try (Node one = new Node(settings(1, addresses));
                 Node two = new Node(settings(2, addresses))) {
-            await("the lane opens", () -> one.events.contains("open 2/0"));
+            until("the lane opens", () -> one.events.contains("open 2/0"));
             two.mayTake.drainPermits();
             int sent = 0;
             while (one.network.send(2, 0, Node.frame(sent))) {
@@ -75,9 +75,9 @@ class PeerNetworkTest {
             assertThat(sent).isEqualTo(16);
             assertThat(one.events).doesNotContain("ready 2/0");
             two.mayTake.release(1000);
-            await("it takes frames again", () -> one.events.contains("ready 2/0"));
+            until("it takes frames again", () -> one.events.contains("ready 2/0"));
             one.send(2, 0, 16);
-            await("all have come", () -> two.frames.size() == 17);
+            until("all have come", () -> two.frames.size() == 17);
         }
     }
 
@@ -86,13 +86,13 @@ class PeerNetworkTest {
         try (Node one = new Node(settings(1, addresses))) {
             try (Node two = new Node(settings(2, addresses))) {
                 one.send(2, 0, 1);
-                await("it has come", () -> two.frames.equals(List.of(1)));
+                until("it has come", () -> two.frames.equals(List.of(1)));
             }
-            await("the loss is seen", () -> one.events.contains("lost 2/0"));
+            until("the loss is seen", () -> one.events.contains("lost 2/0"));
             assertThat(one.network.send(2, 0, Node.frame(2))).isFalse();
             try (Node two = new Node(settings(2, addresses))) {
                 one.send(2, 0, 3);
-                await("it has come", () -> two.frames.equals(List.of(3)));
+                until("it has come", () -> two.frames.equals(List.of(3)));
             }
         }
     }
@@ -102,11 +102,11 @@ class PeerNetworkTest {
         try (Node one = new Node(settings(1, addresses));
                 Node two = new Node(settings(2, addresses))) {
             one.send(2, 0, 1);
-            await("it has come", () -> two.frames.size() == 1);
+            until("it has come", () -> two.frames.size() == 1);
             one.network.reconnect(2);
-            await("the lane is lost", () -> one.events.contains("lost 2/0"));
+            until("the lane is lost", () -> one.events.contains("lost 2/0"));
             one.send(2, 0, 2);
-            await("it has come", () -> two.frames.equals(List.of(1, 2)));
+            until("it has come", () -> two.frames.equals(List.of(1, 2)));
         }
     }
 
@@ -147,7 +147,7 @@ class PeerNetworkTest {
             asked.get(10, TimeUnit.SECONDS);
             Thread closer = new Thread(two.handle::close);
             closer.start();
-            await("it closes", () -> closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
+            until("it closes", () -> closer.getState() == Thread.State.TIMED_WAITING || !closer.isAlive());
             answer.complete(Node.frame(2));
             assertThat(got.get(10, TimeUnit.SECONDS)).isEqualTo(Node.frame(2));
             closer.join();
@@ -201,7 +201,7 @@ class PeerNetworkTest {
             assertThat(one.network.peers()).containsExactly(2L);
             one.handle.update(settings(1, addresses));
             one.send(2, 0, 1);
-            await("it has come", () -> two.frames.size() == 1);
+            until("it has come", () -> two.frames.size() == 1);
             one.handle.update(settings(1, Map.of(1L, addresses.get(1L))));
             assertThat(one.network.send(2, 0, Node.frame(2))).isFalse();
             assertThat(one.events).contains("lost 2/0");

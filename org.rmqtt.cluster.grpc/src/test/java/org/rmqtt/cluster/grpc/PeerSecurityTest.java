@@ -3,8 +3,8 @@ package org.rmqtt.cluster.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.cluster.grpc.Node.TAG;
-import static org.rmqtt.cluster.grpc.Node.await;
 import static org.rmqtt.cluster.grpc.Node.settings;
+import static org.rmqtt.test.support.Await.until;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -63,7 +63,7 @@ class PeerSecurityTest {
     private void refuse(Settings one, Settings two, String... words) throws IOException {
         try (Node first = new Node(one);
                 Node second = new Node(two)) {
-            await(
+            until(
                     "both say why",
                     () -> log.stream()
                                     .filter(line -> saysAll(line, words))
@@ -119,7 +119,7 @@ class PeerSecurityTest {
         Map<Long, String> known = Map.of(1L, addresses.get(1L));
         try (Node first = new Node(settings(1, known));
                 Node second = new Node(settings(2, addresses))) {
-            await(
+            until(
                     "both say why",
                     () -> log.stream()
                                     .filter(line -> saysAll(line, "node_grpc_addrs"))
@@ -140,7 +140,7 @@ class PeerSecurityTest {
         Map<Long, String> wrong = Map.of(1L, addresses.get(1L), 3L, addresses.get(2L));
         try (Node first = new Node(settings(1, wrong));
                 Node second = new Node(settings(2, addresses))) {
-            await("it is said", () -> log.stream().anyMatch(line -> saysAll(line, "node 3", "node 2")));
+            until("it is said", () -> log.stream().anyMatch(line -> saysAll(line, "node 3", "node 2")));
             assertThat(first.events).isEmpty();
             assertThat(second.frames).isEmpty();
         }
@@ -173,7 +173,7 @@ class PeerSecurityTest {
                 Node two = new Node(settings(2, addresses, TAG, "", tls("two", authority, authority)))) {
             one.send(2, 0, 1);
             two.send(1, 0, 2);
-            await("both have come", () -> two.frames.equals(List.of(1)) && one.frames.equals(List.of(2)));
+            until("both have come", () -> two.frames.equals(List.of(1)) && one.frames.equals(List.of(2)));
         }
     }
 
@@ -183,7 +183,7 @@ class PeerSecurityTest {
         X509Bundle stranger = authority("stranger");
         try (Node one = new Node(settings(1, addresses, TAG, "", tls("one", authority, authority)));
                 Node two = new Node(settings(2, addresses, TAG, "", tls("two", stranger, authority)))) {
-            await("it is said", () -> log.stream().anyMatch(line -> line.startsWith("WARN") && line.contains("TLS")));
+            until("it is said", () -> log.stream().anyMatch(line -> line.startsWith("WARN") && line.contains("TLS")));
             assertThat(one.events).isEmpty();
             assertThat(two.events).isEmpty();
         }

@@ -1,5 +1,7 @@
 package org.rmqtt.cluster.raft;
 
+import static org.rmqtt.test.support.Await.until;
+
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,6 +20,13 @@ final class Cluster implements AutoCloseable {
         for (long id = 1; id <= size; id++) {
             ports.put(id, new int[] {Ports.free(), Ports.free()});
         }
+    }
+
+    /** Election timeouts of 3 to 4 s instead of 0.5 to 1 s, for a test that an election would disturb. */
+    Cluster withSteadyLeader() {
+        extra.put("raft_min__election__tick", 60);
+        extra.put("raft_max__election__tick", 80);
+        return this;
     }
 
     Map<String, Object> keys() {
@@ -54,12 +63,12 @@ final class Cluster implements AutoCloseable {
     }
 
     Cluster awaitLogs() {
-        Wait.until("all offer the log", () -> all().stream().allMatch(member -> member.log != null));
+        until("all offer the log", () -> all().stream().allMatch(member -> member.log != null));
         return this;
     }
 
     Member leader() {
-        Wait.until("somebody leads", () -> all().stream().anyMatch(Member::isLeader));
+        until("somebody leads", () -> all().stream().anyMatch(Member::isLeader));
         return all().stream().filter(Member::isLeader).findFirst().orElseThrow();
     }
 
@@ -70,10 +79,10 @@ final class Cluster implements AutoCloseable {
 
     /** All members have the same commands in the same order. */
     void awaitEqual(long commands) {
-        Wait.until("all have " + commands + " commands", () -> all().stream()
+        until("all have " + commands + " commands", () -> all().stream()
                 .allMatch(member -> member.state.applied() == commands));
         long hash = all().iterator().next().state.hash();
-        Wait.until("all are equal", () -> all().stream().allMatch(member -> member.state.hash() == hash));
+        until("all are equal", () -> all().stream().allMatch(member -> member.state.hash() == hash));
     }
 
     void stopAll() {

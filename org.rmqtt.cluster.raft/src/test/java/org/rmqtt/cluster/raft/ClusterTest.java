@@ -2,6 +2,7 @@ package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -23,7 +24,8 @@ class ClusterTest {
 
     @Test
     void formsOneClusterOfThreeAndAppliesTheCommandsOfEachEverywhere() {
-        try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
+        try (Cluster cluster =
+                new Cluster(folder, 3).withSteadyLeader().startAll().awaitLogs()) {
             assertThat(cluster.all().stream()
                             .map(member -> member.node.status().clusterId())
                             .collect(Collectors.toSet()))
@@ -54,7 +56,8 @@ class ClusterTest {
 
     @Test
     void keepsTheOrderOfWhatOneThreadSubmits() {
-        try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
+        try (Cluster cluster =
+                new Cluster(folder, 3).withSteadyLeader().startAll().awaitLogs()) {
             Member follower = cluster.follower();
             IntStream.range(0, 3000).forEach(number -> follower.log.submit(("f" + number).getBytes(), failure -> {}));
             Member leader = cluster.leader();
@@ -71,7 +74,8 @@ class ClusterTest {
 
     @Test
     void whatANodeProposesLateOrWithoutSenseLeavesNoTrace() {
-        try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
+        try (Cluster cluster =
+                new Cluster(folder, 3).withSteadyLeader().startAll().awaitLogs()) {
             Member leader = cluster.leader();
             Member follower = cluster.follower();
             byte[] commands = {1, 0, 0, 0, 1, 0, 0, 0, 1, 'x'};
@@ -106,12 +110,12 @@ class ClusterTest {
             cluster.extra.put("raft_max__election__tick", 100);
             Member follower = cluster.start(3);
             cluster.awaitLogs();
-            Wait.until("node 1 leads", () -> follower.node.status().leaderId() == leader.id);
+            until("node 1 leads", () -> follower.node.status().leaderId() == leader.id);
             ((PeerNetworkFactory.Handle) leader.network).close();
             AtomicInteger givenUp = new AtomicInteger();
             submit(follower, "a", 3, givenUp);
             cluster.stop(leader.id);
-            Wait.until(
+            until(
                     "it is applied",
                     () -> givenUp.get() > 0 || follower.state.texts().contains("a"));
             assertThat(givenUp).hasValue(0);

@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,7 +23,7 @@ class DisasterTest {
         Files.write(written, List.of(name, verb, argument));
         Files.move(written, member.data.resolve("cluster.request"), StandardCopyOption.ATOMIC_MOVE);
         Path answer = member.data.resolve("cluster.answer");
-        Wait.until(verb + " is answered", () -> lines(answer).contains(name));
+        until(verb + " is answered", () -> lines(answer).contains(name));
         return lines(answer).subList(1, 3);
     }
 
@@ -49,7 +50,7 @@ class DisasterTest {
             cluster.stop(2);
             cluster.stop(3);
             Member left = cluster.get(1);
-            Wait.until("there is no leader", () -> left.node.status().leaderId() == 0);
+            until("there is no leader", () -> left.node.status().leaderId() == 0);
             assertThat(ask(left, "recover", "")).first().isEqualTo("done");
             left.commit("after");
             assertThat(left.node.status().clusterId()).isNotEqualTo(before);

@@ -1,5 +1,7 @@
 package org.rmqtt.cluster.raft;
 
+import static org.rmqtt.test.support.Await.until;
+
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +86,7 @@ final class Member implements Services, AutoCloseable {
     void commit(String command) {
         AtomicInteger attempts = new AtomicInteger();
         AtomicInteger failures = new AtomicInteger();
-        Wait.until("node " + id + " commits " + command, () -> {
+        until("node " + id + " commits " + command, () -> {
             if (failures.get() == attempts.get()) {
                 log.submit(
                         HashList.attempt(command, attempts.incrementAndGet()), failure -> failures.incrementAndGet());

@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -15,7 +16,7 @@ class MembershipTest {
     Path folder;
 
     private static void awaitMembers(Cluster cluster, int count) {
-        Wait.until(count + " members", () -> cluster.all().stream()
+        until(count + " members", () -> cluster.all().stream()
                 .allMatch(member -> member.node.status().members().size() == count));
     }
 
@@ -61,7 +62,7 @@ class MembershipTest {
             Member out = cluster.follower();
             cluster.ports.remove(out.id);
             cluster.all().stream().filter(member -> member != out).forEach(member -> member.update(cluster.keys()));
-            Wait.until("it says so", () -> out.node.status().reason().contains("removed"));
+            until("it says so", () -> out.node.status().reason().contains("removed"));
             assertThat(out.node.status().state()).isEqualTo("down");
         }
     }
@@ -81,7 +82,7 @@ class MembershipTest {
 
             Member back = new Member(out, cluster.disk(out), all);
             cluster.members.put(out, back);
-            Wait.until("it says so", () -> back.node.status().reason().contains("removed from the cluster"));
+            until("it says so", () -> back.node.status().reason().contains("removed from the cluster"));
             assertThat(back.node.status().state()).isEqualTo("down");
             assertThat(back.log).isNull();
 
@@ -118,9 +119,9 @@ class MembershipTest {
             cluster.extra.put("leader__id", 2);
             cluster.start(2);
             cluster.awaitLogs();
-            Wait.until("both notice", () -> cluster.all().stream().allMatch(member -> differs(member) == 1));
+            until("both notice", () -> cluster.all().stream().allMatch(member -> differs(member) == 1));
             cluster.all().forEach(member -> member.update(cluster.keys()));
-            Wait.until("they agree", () -> cluster.all().stream().allMatch(member -> differs(member) == 0));
+            until("they agree", () -> cluster.all().stream().allMatch(member -> differs(member) == 0));
         }
     }
 
@@ -134,14 +135,14 @@ class MembershipTest {
             long other = cluster.follower().id;
             cluster.extra.put("leader__id", (int) other);
             cluster.all().forEach(member -> member.update(cluster.keys()));
-            Wait.until("node " + other + " leads", () -> cluster.get(other).isLeader());
+            until("node " + other + " leads", () -> cluster.get(other).isLeader());
             cluster.get(other).commit("a");
             cluster.awaitEqual(1);
 
             Member preferred = cluster.get(other);
             long term = preferred.log.status().term();
             preferred.log.stepDown().toCompletableFuture().join();
-            Wait.until(
+            until(
                     "it gives leadership away though it is preferred, and gets it back",
                     () -> preferred.isLeader() && preferred.log.status().term() >= term + 2);
         }

@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -40,7 +41,7 @@ class OutcomesTest {
 
         void await() {
             long before = member.state.applied();
-            Wait.until("commands flow", () -> {
+            until("commands flow", () -> {
                 next();
                 return member.state.applied() > before;
             });
@@ -58,7 +59,7 @@ class OutcomesTest {
         long term = leader.node.status().term();
         cluster.extra.put("raft_max__inflight__msgs", 100 + round);
         leader.update(cluster.keys());
-        Wait.until("it is in a later term", () -> leader.node.status().term() > term);
+        until("it is in a later term", () -> leader.node.status().term() > term);
     }
 
     @ParameterizedTest(name = "{0} nodes")
@@ -72,7 +73,7 @@ class OutcomesTest {
                 rebuildTheLeader(cluster, round);
             }
             List<String> submitted = flow.end();
-            Wait.until("each is applied or has failed", () -> submitted.stream()
+            until("each is applied or has failed", () -> submitted.stream()
                     .allMatch(command -> member.state.has(command) || flow.failures.containsKey(command)));
             member.commit("last");
 

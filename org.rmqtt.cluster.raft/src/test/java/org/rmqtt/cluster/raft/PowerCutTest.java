@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -123,7 +124,7 @@ class PowerCutTest {
                 file.write(before ^ 1);
             }
             Member member = after.start(1);
-            Wait.until("it is said", () -> member.node.status().reason().contains("is damaged at log entry"));
+            until("it is said", () -> member.node.status().reason().contains("is damaged at log entry"));
             assertThat(member.node.status().reason()).contains(segment.toString(), "keep the folders of all nodes");
             assertThat(member.state.applied()).isZero();
         }

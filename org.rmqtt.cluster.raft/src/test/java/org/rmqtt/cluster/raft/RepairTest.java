@@ -2,6 +2,7 @@ package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.InetAddress;
@@ -29,7 +30,7 @@ class RepairTest {
             cluster.extra.put("raft_pre__vote", false);
             member.update(cluster.keys());
             member.commit("b");
-            Wait.until("another server runs", () -> log.status().term() > term);
+            until("another server runs", () -> log.status().term() > term);
             member.commit("c");
             assertThat(member.log).isSameAs(log);
             assertThat(member.offers).containsExactly("network", "log");
@@ -64,9 +65,7 @@ class RepairTest {
             int port = cluster.ports.get(1L)[1];
             try (ServerSocket taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 member = cluster.start(1);
-                Wait.until(
-                        "it says so",
-                        () -> member.node.status().reason().contains("127.0.0.1:" + taken.getLocalPort()));
+                until("it says so", () -> member.node.status().reason().contains("127.0.0.1:" + taken.getLocalPort()));
                 assertThat(member.node.status().state()).isEqualTo("down");
             }
             cluster.awaitLogs();
@@ -82,7 +81,7 @@ class RepairTest {
                     "raft__peer__addrs",
                     new String[] {"1@127.0.0.1:" + cluster.ports.get(1L)[1], "2@127.0.0.1:" + Ports.free()});
             cluster.start(2);
-            Wait.until("it is said", () -> one.node.status().reason().contains("raft_peer_addrs differ"));
+            until("it is said", () -> one.node.status().reason().contains("raft_peer_addrs differ"));
             assertThat(one.node.status().state()).isEqualTo("forming");
             assertThat(one.log).isNull();
         }
@@ -99,10 +98,10 @@ class RepairTest {
             Member left = cluster.follower();
             cluster.stop(cluster.leader().id);
             List<Failure> failures = new CopyOnWriteArrayList<>();
-            Wait.until("the breaker opens", () -> {
+            until("the breaker opens", () -> {
                 int before = failures.size();
                 left.log.submit("b".getBytes(), failures::add);
-                Wait.until("it fails", () -> failures.size() > before);
+                until("it fails", () -> failures.size() > before);
                 return left.node.status().figures().get("breaker_open") == 1;
             });
             failures.clear();
@@ -118,7 +117,7 @@ class RepairTest {
         try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
             Member member = cluster.get(1);
             member.log.submit(new byte[] {13}, failure -> {});
-            Wait.until("it is down", () -> member.node.status().reason().contains("breaks the state"));
+            until("it is down", () -> member.node.status().reason().contains("breaks the state"));
         }
     }
 
@@ -128,7 +127,7 @@ class RepairTest {
             cluster.stop(3);
             cluster.all().forEach(member -> member.state.level = 2);
             Member old = cluster.start(3);
-            Wait.until("it is said", () -> old.node.status().reason().contains("start a newer one"));
+            until("it is said", () -> old.node.status().reason().contains("start a newer one"));
             assertThat(old.node.status().state()).isEqualTo("down");
             assertThat(old.state.applied()).isZero();
             old.state.highestLevel = 2;
@@ -142,7 +141,7 @@ class RepairTest {
             cluster.extra.put("health_exit__on__node__unavailable", true);
             cluster.extra.put("health_unavailable__check__interval", "100ms");
             Member member = cluster.start(1);
-            Wait.until("it ends", () -> member.exitCode.get() == -1);
+            until("it ends", () -> member.exitCode.get() == -1);
         }
     }
 
@@ -151,7 +150,7 @@ class RepairTest {
         try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
             Member leader = cluster.leader();
             leader.log.stepDown().toCompletableFuture().join();
-            Wait.until(
+            until(
                     "another one leads",
                     () -> !leader.isLeader() && cluster.all().stream().anyMatch(Member::isLeader));
             leader.commit("a");

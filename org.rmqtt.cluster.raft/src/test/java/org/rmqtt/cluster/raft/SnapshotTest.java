@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -87,7 +88,7 @@ class SnapshotTest {
             }
             Files.write(segment, bytes);
             Member member = cluster.start(1);
-            Wait.until("it is named", () -> member.node
+            until("it is named", () -> member.node
                     .status()
                     .reason()
                     .contains(segment.getFileName().toString()));
@@ -106,7 +107,7 @@ class SnapshotTest {
             newer[4]++;
             write(snapshot, newer);
             Member member = cluster.start(1);
-            Wait.until("it is named", () -> member.node.status().reason().contains("a newer release wrote it"));
+            until("it is named", () -> member.node.status().reason().contains("a newer release wrote it"));
             assertThat(snapshots(cluster, 1)).containsExactly(snapshot);
             write(snapshot, bytes);
             cluster.awaitLogs();
@@ -126,7 +127,7 @@ class SnapshotTest {
             cluster.stop(1);
             Files.write(snapshots(cluster, 1).get(0), new byte[] {1, 2, 3});
             Member member = cluster.start(1);
-            Wait.until("it is down", () -> member.node.status().reason().contains("cannot be used"));
+            until("it is down", () -> member.node.status().reason().contains("cannot be used"));
             assertThat(member.node.status().state()).isEqualTo("down");
             assertThat(member.log).isNull();
         }
@@ -146,7 +147,7 @@ class SnapshotTest {
                     .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
                     .toString();
             int[] count = {0};
-            Wait.until("the log of the leader begins later", () -> {
+            until("the log of the leader begins later", () -> {
                 leader.commit(count[0]++ + noise);
                 return leader.node.status().figures().get("log_start_index") > 0;
             });

@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -22,12 +23,12 @@ class ThreadsTest {
             member.state.beforeWrite = () -> HashList.await(writing);
             cluster.awaitLogs();
             member.commit("first");
-            Wait.until("a snapshot is being written", () -> member.state.writes() > 0);
+            until("a snapshot is being written", () -> member.state.writes() > 0);
             member.commit("second");
             member.commit("third");
             assertThat(member.state.texts()).containsExactly("first", "second", "third");
             writing.countDown();
-            Wait.until("it is on disk", () -> member.node.status().figures().get("snapshots") > 0);
+            until("it is on disk", () -> member.node.status().figures().get("snapshots") > 0);
         }
     }
 
@@ -41,7 +42,7 @@ class ThreadsTest {
             slow.state.beforeApply = () -> HashList.await(applying);
             cluster.leader().commit("a");
             slow.log.submit("b".getBytes(), failure -> {});
-            Wait.until("the others have what it has submitted", () -> others.stream()
+            until("the others have what it has submitted", () -> others.stream()
                     .allMatch(member -> member.state.texts().contains("b")));
             assertThat(slow.state.texts()).isEmpty();
             assertThat(slow.node.status().reason()).isEmpty();

@@ -1,6 +1,7 @@
 package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,15 +14,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.test.support.Seeds;
 
 /** Seeded histories of a broadcast cluster: clients that move while all is well, and nodes that fail while clients stay. */
 class BroadcastFaultsTest {
@@ -36,9 +36,8 @@ class BroadcastFaultsTest {
     private Random random;
     private int next;
 
-    static LongStream seeds() {
-        long first = Long.getLong("rmqtt.clients.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("rmqtt.clients.rounds", 4));
+    static List<Long> seeds() {
+        return Seeds.rounds("rmqtt.clients.rounds", 4);
     }
 
     @AfterEach
@@ -131,7 +130,7 @@ class BroadcastFaultsTest {
     }
 
     private void await(String what, BooleanSupplier condition) {
-        TestNet.until(what, () -> {
+        until(what, () -> {
             clients.keySet().stream()
                     .filter(name -> !clients.get(name).isConnected())
                     .forEach(this::connect);

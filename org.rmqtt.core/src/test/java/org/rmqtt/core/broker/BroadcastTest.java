@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,7 +11,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.state.InnerIds;
 
@@ -34,11 +34,11 @@ class BroadcastTest {
 
     private void publish(String topic, String text) {
         publisher.publish(topic, text, QoS.EXACTLY_ONCE);
-        TestNet.until("it is acknowledged", publisher::isQuiet);
+        until("it is acknowledged", publisher::isQuiet);
     }
 
     private static void expect(TestClient client, String... texts) {
-        TestNet.until("all have come", () -> client.taken().size() >= texts.length);
+        until("all have come", () -> client.taken().size() >= texts.length);
         assertThat(client.taken()).containsExactly(texts);
     }
 
@@ -84,7 +84,7 @@ class BroadcastTest {
         assertThat(mesh.connect(twin, 3)).isFalse();
         twin.subscribe("u", QoS.AT_LEAST_ONCE).join();
         mesh.heal(2);
-        TestNet.until("the older one is closed", () -> !subscriber.isConnected());
+        until("the older one is closed", () -> !subscriber.isConnected());
         publish("t", "for the older one");
         publish("u", "1");
         expect(twin, "1");
@@ -134,9 +134,7 @@ class BroadcastTest {
             unheard = mesh.brokers.connect(subscriber, 3, 0);
             subscriber.turnDeaf();
         }
-        TestNet.until(
-                "it has left",
-                () -> mesh.brokers.broker(2).services().registry().get("subscriber") == null);
+        until("it has left", () -> mesh.brokers.broker(2).services().registry().get("subscriber") == null);
         mesh.kill(3);
         mesh.start(3);
         assertThat(unheard).isNotDone();
@@ -152,7 +150,7 @@ class BroadcastTest {
         publish("t", "2");
         mesh.brokers.join(2);
         expect(subscriber, "1", "2");
-        TestNet.until(
+        until(
                 "the queue has ended",
                 () -> mesh.brokers.broker(1).services().registry().get(InnerIds.link(1, 2)) == null);
         publish("t", "3");

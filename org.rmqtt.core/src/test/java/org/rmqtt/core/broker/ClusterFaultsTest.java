@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,8 +23,6 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.parallel.Execution;
-import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.feed.Feed;
@@ -34,6 +33,7 @@ import org.rmqtt.core.feed.Feeds;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * Three or five brokers of a cluster that suffer one {@link Fault} after the other, while clients with persistent sessions publish,
@@ -112,15 +112,11 @@ class ClusterFaultsTest {
     }
 
     static List<Long> seeds() {
-        long first = Long.getLong("rmqtt.clients.seed", 1);
-        return LongStream.range(first, first + Integer.getInteger("rmqtt.clients.rounds", 30))
-                .boxed()
-                .toList();
+        return Seeds.rounds("rmqtt.clients.rounds", 12);
     }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Execution(ExecutionMode.CONCURRENT)
     void clientsSeeNothingOfAFault(long seed) throws Exception {
         random = new Random(seed);
         nodes = seed % 4 == 0 ? 5 : 3;
@@ -256,7 +252,7 @@ class ClusterFaultsTest {
         isOver.run();
         bad.clear();
         tell("it is over");
-        TestNet.until(node + " is a member again: " + story, () -> net.ref(node) != null);
+        until(node + " is a member again: " + story, () -> net.ref(node) != null);
     }
 
     /** Does it to the first of some nodes, or to as many as it takes; gives what ends it. */

@@ -1,7 +1,7 @@
 package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.core.cluster.TestNet.until;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,6 +1,8 @@
 package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.await;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -15,16 +17,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * A broker that dies at any moment, again and again, while clients with persistent sessions publish, receive, leave and come
  * back. What is judged is what they saw: nothing acknowledged is lost, QoS 2 comes once, and in order.
  */
 class CrashTest {
-    private static final int ROUNDS = Integer.getInteger("rmqtt.crash.rounds", 20);
     private static final int LIVES = 6;
     private static final int STEPS = 60;
     private static final int LOOPS = 2;
@@ -73,8 +74,7 @@ class CrashTest {
 
     @Test
     void nothingAcknowledgedIsLostAndNothingComesTwiceWithQos2() throws Exception {
-        long first = Long.getLong("rmqtt.seed", 1);
-        for (long seed = first; seed < first + ROUNDS; seed++) {
+        for (long seed : Seeds.rounds("rmqtt.crash.rounds", 20)) {
             round(seed);
         }
         thread.shutdown();
@@ -96,7 +96,7 @@ class CrashTest {
 
         life.broker.keeper().leave(life.journal);
 
-        TestNet.until("it is acknowledged, as without a storage", publisher::isQuiet);
+        until("it is acknowledged, as without a storage", publisher::isQuiet);
         life.end();
         thread.shutdown();
     }
@@ -175,16 +175,13 @@ class CrashTest {
     private static void judge(Map<String, TestClient> clients, long seed) {
         List<String> acknowledged = new ArrayList<>(clients.get("p1").acknowledged());
         acknowledged.addAll(clients.get("p2").acknowledged());
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(20);
         for (String name : List.of("s1", "s2", "away")) {
             TestClient client = clients.get(name);
-            while (System.nanoTime() < deadline
-                    && !(client.taken().containsAll(acknowledged)
-                            && clients.values().stream().allMatch(TestClient::isQuiet))) {
-                Thread.onSpinWait();
-            }
+            await(name + " has every acknowledged message with seed " + seed)
+                    .untilAsserted(() -> assertThat(client.taken()).containsAll(acknowledged));
+            until("all clients are quiet with seed " + seed, () -> clients.values().stream()
+                    .allMatch(TestClient::isQuiet));
             List<String> taken = client.taken();
-            assertThat(taken).as("lost by %s with seed %s", name, seed).containsAll(acknowledged);
             assertThat(taken.stream().filter(text -> text.contains(" two ")))
                     .as("twice at %s with seed %s", name, seed)
                     .doesNotHaveDuplicates();

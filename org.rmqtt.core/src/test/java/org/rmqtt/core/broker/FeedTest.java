@@ -3,7 +3,7 @@ package org.rmqtt.core.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.rmqtt.core.cluster.TestNet.until;
+import static org.rmqtt.test.support.Await.until;
 
 import java.net.URL;
 import java.net.URLClassLoader;

@@ -1,6 +1,7 @@
 package org.rmqtt.core.broker;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -9,7 +10,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.cluster.TestNet;
 import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
 
@@ -77,7 +77,7 @@ class ReleaseTest {
         Broker next = new Broker(1, loops);
         next.keeper().use(left);
         assertThat(client.connect(next, loop()).get(1, TimeUnit.MINUTES)).isTrue();
-        TestNet.until("all is finished", () -> {
+        until("all is finished", () -> {
             left.write();
             return client.isQuiet();
         });

@@ -1,5 +1,7 @@
 package org.rmqtt.core.broker;
 
+import static org.rmqtt.test.support.Await.until;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
@@ -17,7 +19,6 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.broadcast.BroadcastNode;
-import org.rmqtt.core.cluster.TestNet;
 
 /** Whole brokers as a broadcast cluster in one process, with a network that can be cut. */
 final class TestMesh implements AutoCloseable {
@@ -80,7 +81,7 @@ final class TestMesh implements AutoCloseable {
 
     /** Returns when a node sees so many, itself included. */
     void awaitNodes(long node, int count) {
-        TestNet.until(
+        until(
                 node + " sees " + count,
                 () -> runtime(node)
                                 .cluster()

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -76,7 +77,7 @@ class EarlierProcessTest {
             assertThat(after.has("a")).isTrue();
             after.route(TestCluster.message("new"));
             List<String> held = new ArrayList<>();
-            TestCluster.until("the will is published", () -> {
+            until("the will is published", () -> {
                 held.addAll(after.take("a"));
                 return held.size() >= 2;
             });

@@ -2,6 +2,7 @@ package org.rmqtt.core.cluster;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +42,7 @@ class InboxCopiesTest {
     }
 
     private void awaitCopies() {
-        TestCluster.CLIENTS.forEach(client -> TestCluster.until(client + " has two copies", () -> {
+        TestCluster.CLIENTS.forEach(client -> until(client + " has two copies", () -> {
             InboxPlace place = nodes.client(client).inbox();
             return place.copies().size() == 2
                     && place.copies().contains(nodes.client(client).owner().id());
@@ -160,7 +161,7 @@ class InboxCopiesTest {
         });
         CompletableFuture<Void> back =
                 CompletableFuture.runAsync(() -> nodes.restart(1, fresh -> fresh.use(disk.crash())));
-        TestCluster.until(
+        until(
                 "the others know that it is back",
                 () -> nodes.ownerSeenBy(2, "c0").id() == 1
                         && !nodes.ownerSeenBy(2, "c0").equals(before));
@@ -168,11 +169,10 @@ class InboxCopiesTest {
         nodes.node(2).settle();
         long then = nodes.node(2).cluster.replica.applied();
         nodes.net().commit(new Command.SetLevel(3));
-        TestCluster.until(
-                "the log has gone on", () -> nodes.node(2).cluster.replica.applied() > then);
+        until("the log has gone on", () -> nodes.node(2).cluster.replica.applied() > then);
         goOn.countDown();
         back.join();
-        TestCluster.until("the message is accepted", accepted::isDone);
+        until("the message is accepted", accepted::isDone);
         TestCluster.CLIENTS.forEach(
                 client -> nodes.awaitHeld(client, nodes.client(client).owner().id(), "1", "2"));
     }
@@ -253,8 +253,8 @@ class InboxCopiesTest {
             CompletableFuture<Void> b = nodes.node(from).publish(TestCluster.message("b" + i));
             CompletableFuture<Void> c = nodes.node(1).publish(TestCluster.message("c" + i));
             nodes.apply(nodes.claim("c0", to));
-            TestCluster.until("all is accepted " + i, () -> a.isDone() && b.isDone() && c.isDone());
-            TestCluster.until("c0 is complete", () -> !nodes.node(to).isAwaited("c0"));
+            until("all is accepted " + i, () -> a.isDone() && b.isDone() && c.isDone());
+            until("c0 is complete", () -> !nodes.node(to).isAwaited("c0"));
             nodes.hop();
             assertThat(nodes.node(to).take("c0")).as("round " + i).contains("a" + i, "b" + i, "c" + i);
         }
@@ -270,7 +270,7 @@ class InboxCopiesTest {
         awaitCopies();
         CompletableFuture<Void> near = nodes.node(3).publish(TestCluster.message("3"));
         CompletableFuture<Void> far = nodes.node(1).publish(TestCluster.message("4"));
-        TestCluster.until("all is accepted", () -> near.isDone() && far.isDone());
+        until("all is accepted", () -> near.isDone() && far.isDone());
         TestCluster.CLIENTS.forEach(
                 client -> assertThat(nodes.node(3).take(client)).contains("1", "2", "3", "4"));
     }
@@ -279,18 +279,18 @@ class InboxCopiesTest {
     void whatWaitsAtANodeThatIsDeclaredDownGoesToWhereItsSessionsAre() {
         connect(3);
         CompletableFuture<Void> first = nodes.node(1).publish(TestCluster.message("1"));
-        TestCluster.until("the first message is accepted", first::isDone);
+        until("the first message is accepted", first::isDone);
         NodeRef before = nodes.ref(3);
         nodes.kill(3);
         CompletableFuture<Void> accepted = nodes.node(3).publish(TestCluster.message("2"));
         nodes.apply(new Command.NodeDown(before, 1));
         nodes.net().beginToRevive(3);
         nodes.net().revive(3);
-        TestCluster.until("it is a member again", () -> nodes.ref(3) != null && !before.equals(nodes.ref(3)));
-        TestCluster.until("the message is accepted", accepted::isDone);
+        until("it is a member again", () -> nodes.ref(3) != null && !before.equals(nodes.ref(3)));
+        until("the message is accepted", accepted::isDone);
         TestCluster.CLIENTS.forEach(client -> {
             long node = nodes.client(client).owner().id();
-            TestCluster.until(client + " is complete", () -> !nodes.node(node).isAwaited(client));
+            until(client + " is complete", () -> !nodes.node(node).isAwaited(client));
             assertThat(nodes.node(node).take(client)).as(client).contains("1", "2");
         });
     }
@@ -303,7 +303,7 @@ class InboxCopiesTest {
             nodes.route("before " + node);
             nodes.node(node).leave(false);
             CompletableFuture<Void> accepted = nodes.node(node).publish(TestCluster.message("alone"));
-            TestCluster.until("node " + node + " accepts it", accepted::isDone);
+            until("node " + node + " accepts it", accepted::isDone);
         }
     }
 

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,6 +18,7 @@ import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.test.support.Seeds;
 
 /** Whatever happens to one node at a time, each session gets every acknowledged message, and a publisher's in their order. */
 class InboxFaultsTest {
@@ -35,15 +37,8 @@ class InboxFaultsTest {
     private static final long LOST_DISK = 117;
 
     static List<Long> seeds() {
-        long first = Long.getLong("rmqtt.inboxes.seed", 1);
-        int rounds = Integer.getInteger("rmqtt.inboxes.rounds", 5);
-        List<Long> seeds = new ArrayList<>();
-        for (int i = 0; i < rounds; i++) {
-            seeds.add(Boolean.getBoolean("rmqtt.inboxes.same") ? first : first + i);
-        }
-        if (System.getProperty("rmqtt.inboxes.seed") == null) {
-            seeds.add(LOST_DISK);
-        }
+        List<Long> seeds = new ArrayList<>(Seeds.rounds("rmqtt.inboxes.rounds", 5));
+        seeds.add(LOST_DISK);
         return seeds;
     }
 
@@ -127,7 +122,7 @@ class InboxFaultsTest {
     }
 
     private void awaitCopies(TestCluster nodes) {
-        CLIENTS.forEach(client -> TestCluster.until(client + " has two copies: " + story, () -> {
+        CLIENTS.forEach(client -> until(client + " has two copies: " + story, () -> {
             InboxPlace place = nodes.client(client).inbox();
             return place.copies().size() == 2
                     && place.copies().contains(nodes.client(client).owner().id())
@@ -137,9 +132,8 @@ class InboxFaultsTest {
     }
 
     private void check(TestCluster nodes, Map<String, CompletableFuture<Void>> published) {
-        TestCluster.until(
-                "all is acknowledged but what a dead node had taken: " + story, () -> published.entrySet().stream()
-                        .allMatch(each -> each.getValue().isDone() || isLost(nodes, each)));
+        until("all is acknowledged but what a dead node had taken: " + story, () -> published.entrySet().stream()
+                .allMatch(each -> each.getValue().isDone() || isLost(nodes, each)));
         nodes.all().values().forEach(node -> assertThat(node.counters.sum(Counter.DROPPED_MEMORY))
                 .as("dropped for lack of memory at " + node.id + " after " + story)
                 .isZero());

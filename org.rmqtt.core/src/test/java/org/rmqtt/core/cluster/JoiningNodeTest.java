@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -41,7 +42,7 @@ class JoiningNodeTest {
                 ? new Command.NodeDown(adopter, 1)
                 : null);
         nodes.net().goOn(2);
-        TestCluster.until("node 2 is back", () -> nodes.ref(2) != null);
+        until("node 2 is back", () -> nodes.ref(2) != null);
         adopted.forEach(client -> nodes.awaitHeld(client, 2, "not acknowledged by the adopter"));
     }
 
@@ -54,7 +55,7 @@ class JoiningNodeTest {
         nodes.behind(command ->
                 command instanceof Command.NodeUp up && up.nodeId() == 2 ? new Command.NodeDown(dead, 1) : null);
         nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
-        TestCluster.until("node 2 is back", () -> nodes.ref(2) != null);
+        until("node 2 is back", () -> nodes.ref(2) != null);
         List<String> adopted = nodes.ownedBy(2);
         assertThat(adopted).isNotEmpty();
         adopted.forEach(client -> nodes.awaitHeld(client, 2, "not acknowledged by the dead"));
@@ -70,9 +71,9 @@ class JoiningNodeTest {
             return null;
         });
         nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
-        TestCluster.until("node 2 is back", () -> nodes.ref(2) != null);
+        until("node 2 is back", () -> nodes.ref(2) != null);
         assertThat(held).as("when the others hear that it is back").containsExactly(true);
-        TestCluster.until("its publishers go on", () -> !nodes.node(2).held);
+        until("its publishers go on", () -> !nodes.node(2).held);
     }
 
     @Test
@@ -85,7 +86,7 @@ class JoiningNodeTest {
         nodes.kill(2);
         nodes.apply(nodes.claim("moves", 1));
         nodes.apply(nodes.claim("other", 1));
-        TestCluster.until("node 2 hears nobody", () -> !two.cluster.liveness.hearsMajority(timeout.toNanos() / 2));
+        until("node 2 hears nobody", () -> !two.cluster.liveness.hearsMajority(timeout.toNanos() / 2));
         // after the next beat
         two.cluster
                 .thread
@@ -97,7 +98,7 @@ class JoiningNodeTest {
         assertThat(two.held).as("with the first command that it has missed").isTrue();
         nodes.net().revive(2);
         nodes.net().place(2).caughtUp.complete(null);
-        TestCluster.until("its publishers go on", () -> !two.held);
+        until("its publishers go on", () -> !two.held);
     }
 
     @Test
@@ -110,7 +111,7 @@ class JoiningNodeTest {
         }
         nodes.restart(1);
         List<String> got = new ArrayList<>();
-        TestCluster.until("all wills have come", () -> {
+        until("all wills have come", () -> {
             got.addAll(nodes.node(2).take("subscriber"));
             return got.size() >= TestCluster.CLIENTS.size();
         });

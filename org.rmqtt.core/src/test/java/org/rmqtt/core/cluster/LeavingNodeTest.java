@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,7 @@ class LeavingNodeTest {
         nodes.route("2");
         CompletableFuture<Void> left =
                 CompletableFuture.runAsync(() -> nodes.node(2).leave(ends));
-        TestCluster.until("it has left", () -> nodes.ownedBy(2).isEmpty());
+        until("it has left", () -> nodes.ownedBy(2).isEmpty());
         nodes.route("3");
         nodes.net().place(1).unreachable.remove(2L);
         left.join();
@@ -61,8 +62,7 @@ class LeavingNodeTest {
         nodes.apply(new Command.NodeDown(owner, 1));
         nodes.net().beginToRevive(2);
         nodes.net().revive(2);
-        TestCluster.until(
-                "node 2 is back", () -> nodes.ref(2) != null && !nodes.ref(2).equals(owner));
+        until("node 2 is back", () -> nodes.ref(2) != null && !nodes.ref(2).equals(owner));
         TestCluster.CLIENTS.forEach(client -> nodes.apply(nodes.claim(client, 2)));
         TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, 2, "taken, but not acknowledged"));
     }
@@ -74,8 +74,7 @@ class LeavingNodeTest {
         NodeRef owner = nodes.ref(2);
         nodes.node(2).clientLeaves("leaves");
         nodes.apply(new Command.NodeDown(owner, 1));
-        TestCluster.until(
-                "node 2 is back", () -> nodes.ref(2) != null && !nodes.ref(2).equals(owner));
+        until("node 2 is back", () -> nodes.ref(2) != null && !nodes.ref(2).equals(owner));
         assertThat(List.of("leaves", "stays"))
                 .filteredOn(client -> {
                     var known = nodes.client(client);

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.ClusterView;
@@ -26,7 +27,7 @@ class MemberReadinessTest {
     void aMemberSaysThatRetainedMessagesAreOnTheirWay() {
         try (TestCluster nodes = new TestCluster(1)) {
             RetainedSync retained = nodes.node(1).cluster.retainedSync;
-            TestCluster.until("the node has stopped asking", retained::wasWhole);
+            until("the node has stopped asking", retained::wasWhole);
             retained.joined();
             assertThat(view(nodes.node(1)).logReason()).contains("retained messages are still being copied");
             assertThat(retained.isWhole()).isTrue();

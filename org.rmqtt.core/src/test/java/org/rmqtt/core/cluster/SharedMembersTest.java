@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -57,7 +58,7 @@ class SharedMembersTest {
         nodes.route("1");
         nodes.route("2");
         nodes.apply(nodes.claim("first", 3));
-        TestCluster.until("it has moved", () -> !nodes.node(3).isAwaited("first"));
+        until("it has moved", () -> !nodes.node(3).isAwaited("first"));
         join("second", 1);
         nodes.node(1).terminate("first");
         nodes.awaitHeld("second", 1, "1", "2");
@@ -68,7 +69,7 @@ class SharedMembersTest {
         nodes.keepCopies();
         List<String> members = TestCluster.CLIENTS.subList(0, 4);
         members.forEach(client -> join(client, 1 + members.indexOf(client) % 3, QoS.EXACTLY_ONCE));
-        members.forEach(client -> TestCluster.until(client + " has its session", () -> {
+        members.forEach(client -> until(client + " has its session", () -> {
             long owner = nodes.client(client).owner().id();
             return !nodes.node(owner).isAwaited(client);
         }));
@@ -81,7 +82,7 @@ class SharedMembersTest {
         }
         nodes.hop();
         List<String> all = new ArrayList<>();
-        TestCluster.until("all have come", () -> {
+        until("all have come", () -> {
             members.forEach(client ->
                     all.addAll(nodes.node(nodes.client(client).owner().id()).take(client)));
             return all.size() >= 20;
@@ -104,7 +105,7 @@ class SharedMembersTest {
     }
 
     private void awaitSession(String client) {
-        TestCluster.until(
+        until(
                 client + " has its session",
                 () -> !nodes.node(nodes.client(client).owner().id()).isAwaited(client));
     }
@@ -121,13 +122,13 @@ class SharedMembersTest {
         nodes.apply(nodes.claim("first", 2));
         awaitSession("first");
         CompletableFuture<Void> late = nodes.node(1).publish(once(2));
-        TestCluster.until("the second message is taken", late::isDone);
+        until("the second message is taken", late::isDone);
         if (last != 2) {
             nodes.apply(nodes.claim("first", last));
         }
         nodes.net().wake(3, wake, readsFirst);
         awaitSession("first");
-        TestCluster.until("the first message is taken", early::isDone);
+        until("the first message is taken", early::isDone);
         nodes.hop();
         assertThat(nodes.node(last).take("first")).containsExactlyInAnyOrder("1", "2");
     }
@@ -148,7 +149,7 @@ class SharedMembersTest {
         nodes.apply(nodes.claim("first", copies.get(1)));
         nodes.net().place(other).unreachable.clear();
         awaitSession("first");
-        TestCluster.until("the message is taken", taken::isDone);
+        until("the message is taken", taken::isDone);
         nodes.hop();
         assertThat(nodes.node(copies.get(1)).take("first")).containsExactly("1");
     }

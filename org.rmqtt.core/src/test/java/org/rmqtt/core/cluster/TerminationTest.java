@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -29,7 +30,7 @@ class TerminationTest {
         assertThat(nodes.client("far")).isNull();
         assertThat(nodes.client("near")).isNull();
         assertThat(nodes.client("stays").isOnline()).isTrue();
-        TestCluster.until("its node has ended it", () -> !nodes.node(2).has("far"));
+        until("its node has ended it", () -> !nodes.node(2).has("far"));
         assertThat(nodes.node(2).has("stays")).isTrue();
         assertThat(terminate("far", 1)).as("it is gone").isFalse();
     }
@@ -47,6 +48,6 @@ class TerminationTest {
         });
         assertThat(terminate("c", 1)).isTrue();
         assertThat(nodes.client("c")).isNull();
-        TestCluster.until("nobody has it any more", () -> !nodes.node(3).has("c"));
+        until("nobody has it any more", () -> !nodes.node(3).has("c"));
     }
 }

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
@@ -225,10 +225,6 @@ final class TestCluster implements AutoCloseable {
         net.beginToRevive(nodeId);
         net.revive(nodeId);
         net.join(nodeId);
-    }
-
-    static void until(String what, BooleanSupplier condition) {
-        TestNet.until(what, condition);
     }
 
     @Override

@@ -1,9 +1,8 @@
 package org.rmqtt.core.cluster;
 
-import static org.assertj.core.api.Assertions.fail;
+import static org.rmqtt.test.support.Await.until;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -20,8 +19,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.cluster.CommandLog;
@@ -37,7 +34,6 @@ import org.rmqtt.core.state.CommandCodec;
 
 /** The log and the network of nodes in one process: a test says when whose commands come, and who hears whom. */
 public final class TestNet implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private final Map<Long, Place> places = new ConcurrentSkipListMap<>();
     private final ExecutorService applier = Executors.newSingleThreadExecutor();
@@ -417,17 +413,6 @@ public final class TestNet implements AutoCloseable {
             }
         });
         return latch;
-    }
-
-    /** Waits for something that is going to happen. */
-    public static void until(String what, BooleanSupplier condition) {
-        long end = System.nanoTime() + PATIENCE.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() > end) {
-                fail("not within " + PATIENCE + ": " + what);
-            }
-            LockSupport.parkNanos(1_000_000);
-        }
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -43,7 +44,7 @@ class UnreadCopiesTest {
         awaitCopies();
         for (String message : MESSAGES) {
             CompletableFuture<Void> accepted = nodes.node(3).publish(TestCluster.message(message));
-            TestCluster.until("a message is accepted", accepted::isDone);
+            until("a message is accepted", accepted::isDone);
         }
     }
 
@@ -53,7 +54,7 @@ class UnreadCopiesTest {
     }
 
     private void awaitCopies() {
-        CLIENTS.forEach(client -> TestCluster.until(client + " has two copies", () -> {
+        CLIENTS.forEach(client -> until(client + " has two copies", () -> {
             InboxPlace place = nodes.client(client).inbox();
             return place.copies().size() == 2
                     && place.copies().contains(nodes.client(client).owner().id());
@@ -63,7 +64,7 @@ class UnreadCopiesTest {
     private void findAll() {
         for (String client : CLIENTS) {
             long owner = nodes.client(client).owner().id();
-            TestCluster.until(client + " is complete", () -> !nodes.node(owner).isAwaited(client));
+            until(client + " is complete", () -> !nodes.node(owner).isAwaited(client));
             find(client, owner);
         }
     }
@@ -124,7 +125,7 @@ class UnreadCopiesTest {
     @Test
     void aNodeThatGoesOnAloneKeepsThemForItself() {
         nodes.node(1).leave(false);
-        TestCluster.until("nothing is kept for a cluster", () -> copies(disks.get(1L)) == 0);
+        until("nothing is kept for a cluster", () -> copies(disks.get(1L)) == 0);
         CLIENTS.forEach(client -> find(client, 1));
     }
 

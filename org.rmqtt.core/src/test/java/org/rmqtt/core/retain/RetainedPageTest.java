@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Collections;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
@@ -12,6 +13,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.test.support.Seeds;
 
 /** Pages of retained messages, by topic. */
 class RetainedPageTest {
@@ -21,7 +23,7 @@ class RetainedPageTest {
     void fill() {
         messages.configure(new RetainSettings(0, 1 << 20, 0));
         List<Integer> numbers = IntStream.range(0, 100).boxed().collect(Collectors.toList());
-        Collections.shuffle(numbers);
+        Collections.shuffle(numbers, new Random(Seeds.first()));
         numbers.forEach(number -> messages.accept(new Message(
                 "a/" + (100 + number),
                 new byte[] {1},

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.fail;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.simulation.Promises.Broken;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * Inboxes on two nodes, from a seed: nodes are killed, stand still, lag, lose their disk or all their power, links are cut and
@@ -18,10 +19,7 @@ class InboxSimulationTest {
 
     @Test
     void promisesHoldInEveryHistory() {
-        long first = Long.getLong("rmqtt.seed", 0);
-        if (first == 0) {
-            first = System.nanoTime();
-        }
+        long first = Seeds.first();
         int seeds = Math.max(1, (int) (Integer.getInteger("rmqtt.seeds", 200) * OF_ALL_SEEDS));
         for (long seed = first; seed < first + seeds; seed++) {
             History history = History.of(seed, History.STEPS, Set.of());

@@ -22,6 +22,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * Random histories of several nodes, from a seed: claims, subscriptions, losses of nodes, repeated and outdated submits.
@@ -95,12 +96,7 @@ class BrokerStateSimulationTest {
 
     @Test
     void invariantsHoldInEveryHistory() {
-        long first = Long.getLong("rmqtt.seed", 0);
-        if (first == 0) {
-            first = System.nanoTime();
-        }
-        int seeds = Integer.getInteger("rmqtt.seeds", SEEDS);
-        for (long seed = first; seed < first + seeds; seed++) {
+        for (long seed : Seeds.rounds("rmqtt.seeds", SEEDS)) {
             try {
                 history(seed);
             } catch (RuntimeException | AssertionError e) {

@@ -2,6 +2,7 @@ package org.rmqtt.framework.test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,6 @@ class BundlesTest {
         template.stop();
         assertEquals(null, template.getRegisteredServices());
         template.start();
-        Framework.until("the plug-in offers its service", () -> template.getRegisteredServices() != null);
+        until("the plug-in offers its service", () -> template.getRegisteredServices() != null);
     }
 }

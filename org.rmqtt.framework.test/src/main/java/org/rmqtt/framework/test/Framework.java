@@ -3,7 +3,6 @@ package org.rmqtt.framework.test;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
@@ -59,16 +58,5 @@ final class Framework {
             all.put(properties[i], properties[i + 1]);
         }
         return context().registerService(type, service, all);
-    }
-
-    /** Repeats a question until it is answered with yes. */
-    static void until(String what, BooleanSupplier question) {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
-        while (!question.getAsBoolean()) {
-            if (System.nanoTime() > deadline) {
-                throw new AssertionError("not within " + PATIENCE_SECONDS + " s: " + what);
-            }
-            Thread.onSpinWait();
-        }
     }
 }

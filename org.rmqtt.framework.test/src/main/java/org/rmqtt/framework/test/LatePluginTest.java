@@ -2,6 +2,7 @@ package org.rmqtt.framework.test;
 
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -40,7 +41,7 @@ class LatePluginTest {
                 .getMessage();
         assertTrue(trouble.contains("late.library"), trouble);
         Bundle library = install("late.library", Constants.EXPORT_PACKAGE, "late.library");
-        Framework.until("the plug-in is active", () -> plugin.getState() == Bundle.ACTIVE);
+        until("the plug-in is active", () -> plugin.getState() == Bundle.ACTIVE);
         plugin.uninstall();
         library.uninstall();
     }

@@ -2,6 +2,7 @@ package org.rmqtt.framework.test;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -162,7 +163,7 @@ class PluginServicesTest {
                 assertTrue(wire.isAlive());
             }
             gate.complete(null);
-            Framework.until("three events", () -> seen.size() == 3);
+            until("three events", () -> seen.size() == 3);
             assertEquals(List.of("connected", "subscribed", "disconnected"), seen);
         } finally {
             registration.unregister();
@@ -285,13 +286,13 @@ class PluginServicesTest {
         ServiceRegistration<RetainStore> registration = Framework.register(RetainStore.class, store);
         try (Wire wire = connected("retained");
                 Wire other = connected("retaining")) {
-            Framework.until("the store is loaded", () -> told.contains("loaded"));
+            until("the store is loaded", () -> told.contains("loaded"));
             assertEquals(1, wire.subscribe("kept/before"));
             assertEquals("kept/before=old", wire.receive());
             other.retain("kept/now", "new");
-            Framework.until("the store has the new message", () -> told.contains("store kept/now"));
+            until("the store has the new message", () -> told.contains("store kept/now"));
             other.retain("kept/before", "");
-            Framework.until("the store has lost the old one", () -> told.contains("remove kept/before"));
+            until("the store has lost the old one", () -> told.contains("remove kept/before"));
         } finally {
             registration.unregister();
         }
@@ -317,7 +318,7 @@ class PluginServicesTest {
             assertEquals(Boolean.TRUE, kicked);
             assertEquals((byte) 0x98, wire.expect(14).body()[0]);
         }
-        Framework.until("the session is gone", PluginServicesTest::isGone);
+        until("the session is gone", PluginServicesTest::isGone);
     }
 
     private static boolean isGone() {

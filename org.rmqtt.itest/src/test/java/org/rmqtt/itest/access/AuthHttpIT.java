@@ -9,7 +9,7 @@ import static org.rmqtt.itest.access.Logins.UNAVAILABLE;
 import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
 import static org.rmqtt.itest.access.Logins.json;
-import static org.rmqtt.itest.access.Logins.until;
+import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.Gson;
 import java.io.IOException;

@@ -8,7 +8,7 @@ import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
 import static org.rmqtt.itest.access.Logins.UNAVAILABLE;
 import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
-import static org.rmqtt.itest.access.Logins.until;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

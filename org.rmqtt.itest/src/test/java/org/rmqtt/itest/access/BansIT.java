@@ -6,7 +6,7 @@ import static org.rmqtt.itest.access.Logins.BANNED;
 import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
 import static org.rmqtt.itest.access.Logins.json;
-import static org.rmqtt.itest.access.Logins.until;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Path;
 import java.util.List;

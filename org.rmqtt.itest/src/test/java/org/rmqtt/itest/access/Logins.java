@@ -1,10 +1,6 @@
 package org.rmqtt.itest.access;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
-import java.util.concurrent.Callable;
-import java.util.concurrent.TimeUnit;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
@@ -37,13 +33,6 @@ final class Logins {
     static int code(int port, Peer.Setup client) throws IOException {
         try (Peer peer = client.dial(port)) {
             return peer.raw().expect(2).at(1);
-        }
-    }
-
-    static void until(String what, Callable<Boolean> condition) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!condition.call()) {
-            assertThat(deadline - System.nanoTime()).as(what).isPositive();
         }
     }
 }

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.test.support.Await;
 
 /** A broker with bridge plug-ins, as an operator sees it. Bridges are named like {@code egress-mqtt/name}. */
 final class Bridged implements AutoCloseable {
-    private static final long POLL_NANOS = 50_000_000;
 
     private final BrokerProcess.Builder builder;
     BrokerProcess process;
@@ -74,7 +73,7 @@ final class Bridged implements AutoCloseable {
         try {
             return await(api, path(bridge), answer -> answer.status() == 200 && wanted.test(answer.object()))
                     .object();
-        } catch (AssertionError e) {
+        } catch (ConditionTimeoutException e) {
             throw new AssertionError(e.getMessage() + "\n" + process.output(), e);
         }
     }
@@ -83,24 +82,9 @@ final class Bridged implements AutoCloseable {
         await(bridge, row -> row.get("last_error").getAsString().contains(words));
     }
 
-    /** Leaves the processors to the servers between two questions. */
-    static Api.Answer await(Api api, String path, Predicate<Api.Answer> wanted) throws Exception {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(Long.getLong("rmqtt.bridge.patience", 180));
-        while (true) {
-            Api.Answer answer;
-            try {
-                answer = api.get(path);
-            } catch (IOException e) {
-                answer = new Api.Answer(0, "", e.toString());
-            }
-            if (wanted.test(answer)) {
-                return answer;
-            }
-            assertThat(deadline - System.nanoTime())
-                    .as("%s is still %s", path, answer)
-                    .isPositive();
-            LockSupport.parkNanos(POLL_NANOS);
-        }
+    /** Also waits for an API that does not answer yet. */
+    static Api.Answer await(Api api, String path, Predicate<Api.Answer> wanted) {
+        return Await.await(path).ignoreExceptionsInstanceOf(IOException.class).until(() -> api.get(path), wanted);
     }
 
     static String path(String bridge) {

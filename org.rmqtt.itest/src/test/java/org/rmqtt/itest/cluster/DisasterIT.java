@@ -1,12 +1,11 @@
 package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -16,7 +15,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The majority is lost for good, and the commands that help then. */
-@Tag("soak")
+@Tag("long")
 class DisasterIT {
     @TempDir
     Path directory;
@@ -30,24 +29,23 @@ class DisasterIT {
 
     /** Asks node 1; the words that it says are expected sooner or later. */
     private void untilItSays(String words, String... command) throws Exception {
-        long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        String said;
-        do {
-            List<String> all = new ArrayList<>(List.of(
-                    Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                    "-jar",
-                    BrokerProcess.jar().toString(),
-                    "cluster"));
-            all.addAll(List.of(command));
-            all.addAll(List.of("--data-dir", directory.resolve("node1/data").toString()));
-            Process process = new ProcessBuilder(all).redirectErrorStream(true).start();
-            said = new String(process.getInputStream().readAllBytes());
-            process.waitFor();
-            if (said.contains(words)) {
-                return;
-            }
-        } while (System.nanoTime() < end);
-        fail(said);
+        List<String> all = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-jar",
+                BrokerProcess.jar().toString(),
+                "cluster"));
+        all.addAll(List.of(command));
+        all.addAll(List.of("--data-dir", directory.resolve("node1/data").toString()));
+        until(
+                "the command prints " + words,
+                () -> {
+                    Process process =
+                            new ProcessBuilder(all).redirectErrorStream(true).start();
+                    String said = new String(process.getInputStream().readAllBytes());
+                    process.waitFor();
+                    return said;
+                },
+                said -> said.contains(words));
     }
 
     @Test
@@ -60,10 +58,7 @@ class DisasterIT {
             nodes.kill(2);
             untilItSays("alone is cluster", "recover", "--yes-lose-uncommitted");
             // commands may fail at once for a moment after those that failed before
-            long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-            while (client.subscribe("more", 1) != 1) {
-                assertThat(System.nanoTime()).isLessThan(end);
-            }
+            until("a subscription is granted", () -> client.subscribe("more", 1) == 1);
             client.publish("d/1", "still subscribed", 1);
             assertThat(client.next()).isEqualTo("d/1=still subscribed");
             assertThat(client.stayedConnected()).isTrue();

@@ -4,28 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.cluster.FaultSchedule.step;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.itest.cluster.FaultSchedule.Kind;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.HistoryRules;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryRules}.
- * {@code -Drmqtt.fault.rounds} adds schedules from random seeds, {@code -Drmqtt.fault.seed} repeats the one of a seed.
+ * {@code -Drmqtt.fault.rounds} sets the number of random schedules, {@code -Drmqtt.seed} the seed of the first.
  */
 @Tag("long")
 class FaultIT {
     private static final int SIZE = 3;
-    private static final int ROUNDS = Integer.getInteger("rmqtt.fault.rounds", 0);
-    private static final long SEED = Long.getLong("rmqtt.fault.seed", 0);
     private static final long DOWN_MILLIS = 2000;
 
     @TempDir
@@ -118,22 +117,14 @@ class FaultIT {
                 .isSubsetOf(3);
     }
 
-    @Test
+    static List<Long> seeds() {
+        return Seeds.rounds("rmqtt.fault.rounds", 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     @Tag("soak")
-    void randomSchedules() throws Exception {
-        List<String> failures = new ArrayList<>();
-        for (int round = 0; round < Math.max(ROUNDS, SEED == 0 ? 0 : 1); round++) {
-            long seed = SEED == 0 ? new Random().nextInt(1_000_000_000) + 1L : SEED + round;
-            System.out.println("rmqtt.fault.seed=" + seed);
-            FaultSchedule schedule = FaultSchedule.random(seed, SIZE, SIZE, DOWN_MILLIS);
-            try (FaultRun run = new FaultRun(nodes, SIZE, schedule, "random" + round)) {
-                List<String> violations = run.violations();
-                System.out.println(violations.size() + " violations: " + run.summary());
-                if (!violations.isEmpty()) {
-                    failures.add(run.summary() + ":\n" + String.join("\n", violations));
-                }
-            }
-        }
-        assertThat(failures).isEmpty();
+    void randomSchedules(long seed) throws Exception {
+        holds(FaultSchedule.random(seed, SIZE, SIZE, DOWN_MILLIS), "random");
     }
 }

@@ -95,7 +95,7 @@ record FaultSchedule(String name, List<Step> steps) {
             at += length + 500 + random.nextInt(3000);
         }
         steps.sort((a, b) -> Long.compare(a.atMillis(), b.atMillis()));
-        return new FaultSchedule("rmqtt.fault.seed=" + seed, steps);
+        return new FaultSchedule("rmqtt.seed=" + seed, steps);
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.rmqtt.itest.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.fixture.CommonBroker.unique;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,12 +28,11 @@ class RetainerOffIT {
 
     /** What is switched through the API is so a moment later. */
     private void awaitRetained(boolean wanted) throws IOException {
-        boolean available;
-        do {
+        until("Retain Available is " + wanted, () -> {
             try (Peer peer = client(5).connect(broker.port())) {
-                available = !peer.connAckProps().has(RETAIN_AVAILABLE);
+                return peer.connAckProps().has(RETAIN_AVAILABLE) != wanted;
             }
-        } while (available != wanted);
+        });
     }
 
     /** A new subscriber gets the retained message, if there is to be one, and then what is published now. */

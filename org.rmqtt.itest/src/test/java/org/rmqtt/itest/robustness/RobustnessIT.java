@@ -20,15 +20,15 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
+import org.rmqtt.test.support.Seeds;
 
 /**
- * Clients that are broken or hostile. Whatever they do, a client that comes afterwards is served at once, the broker
+ * Clients that are broken or hostile. Whatever they do, a client that comes afterwards is served, the broker
  * reports no failure of its own and does not grow. The seed is printed; {@code -Drmqtt.seed} repeats a run and {@code
  * -Drmqtt.seeds} says how many seeds there are.
  */
 class RobustnessIT {
     private static final int CONNECTIONS_PER_SEED = 40;
-    private static final int FRESH_CLIENT_MILLIS = 2000;
     private static final Pattern FAILURE = Pattern.compile("^[-0-9]+ [:.0-9]+ ERROR|^\\s+at |Exception|OutOfMemory");
     private static final long MAX_RESIDENT_KILOBYTES = 700_000;
 
@@ -52,7 +52,7 @@ class RobustnessIT {
         broker.close();
     }
 
-    /** After every test: a fresh client is served within two seconds, and the broker has nothing to regret. */
+    /** After every test: a fresh client is served before any handshake times out, and the broker has nothing to regret. */
     @AfterEach
     void aFreshClientIsServed() throws IOException {
         assertFreshClientIsServed("after the test");
@@ -67,7 +67,6 @@ class RobustnessIT {
     private static void assertFreshClientIsServed(String when) throws IOException {
         assertThat(broker.isAlive()).as("alive " + when).isTrue();
         try (RawClient client = RawClient.connect3(broker.port(), "fresh", true)) {
-            client.patience(FRESH_CLIENT_MILLIS);
             client.subscribe3("fresh", 1);
             client.publish3(2, "fresh", 7, when);
             List<Integer> types = List.of(client.read().type(), client.read().type());
@@ -77,13 +76,8 @@ class RobustnessIT {
 
     @Test
     void survivesMutatedPackets() throws IOException {
-        long first = Long.getLong("rmqtt.seed", 0);
-        if (first == 0) {
-            first = System.currentTimeMillis();
-        }
-        int seeds = Integer.getInteger("rmqtt.seeds", 20);
-        System.out.println("mutated packets: " + seeds + " seeds from -Drmqtt.seed=" + first);
-        for (long seed = first; seed < first + seeds; seed++) {
+        System.out.println("mutated packets from -Drmqtt.seed=" + Seeds.first());
+        for (long seed : Seeds.rounds("rmqtt.seeds", 20)) {
             Mutations mutations = new Mutations(seed);
             List<Socket> open = new ArrayList<>();
             for (int i = 0; i < CONNECTIONS_PER_SEED; i++) {

@@ -2,6 +2,7 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 import static org.rmqtt.transport.codec.Bytes.connect;
 import static org.rmqtt.transport.codec.Bytes.hex;
 import static org.rmqtt.transport.codec.Bytes.packet;
@@ -162,16 +163,12 @@ class TlsListenerTest {
             assertThat(commonName(server)).isEqualTo("CN=first");
 
             writeServer("second");
-            while (!commonName(server).equals("CN=second")) {
-                // each round is a handshake
-            }
+            until("the second certificate is served", () -> commonName(server), "CN=second"::equals);
 
             Files.writeString(directory.resolve("cert.pem"), "broken");
             assertThat(commonName(server)).isEqualTo("CN=second");
             writeServer("third");
-            while (!commonName(server).equals("CN=third")) {
-                // as above
-            }
+            until("the third certificate is served", () -> commonName(server), "CN=third"::equals);
         }
     }
 

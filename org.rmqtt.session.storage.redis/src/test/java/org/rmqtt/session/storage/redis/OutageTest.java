@@ -2,6 +2,7 @@ package org.rmqtt.session.storage.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.test.support.Seeds;
 
 /** Redis goes, comes back, forgets, or has two masters. */
 @EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
@@ -75,11 +77,7 @@ class OutageTest {
     }
 
     private static void awaitTrouble(RedisJournal journal, String text) {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        while (!journal.trouble().contains(text)) {
-            assertThat(System.nanoTime() - end).as(journal.trouble()).isNegative();
-            Thread.onSpinWait();
-        }
+        until("the journal reports " + text, journal::trouble, trouble -> trouble.contains(text));
     }
 
     @Test
@@ -145,7 +143,7 @@ class OutageTest {
     /** Whatever has reached Redis when a connection breaks, each record is there once or, if it was dropped, not at all. */
     @Test
     void losesAndRepeatsNothingWhileConnectionsBreak() throws Exception {
-        long seed = new Random().nextLong();
+        long seed = Seeds.first();
         Random random = new Random(seed);
         RedisJournal journal = journal("one");
         recover(journal);

@@ -2,6 +2,7 @@ package org.rmqtt.session.storage.redis;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,12 +53,7 @@ class RedisClusterTest {
     }
 
     private static void await(RedisServer server, String wanted, String... command) throws Exception {
-        long end = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
-        String answer = server.call(command);
-        while (!answer.contains(wanted)) {
-            assertThat(System.nanoTime() - end).as(answer).isNegative();
-            answer = server.call(command);
-        }
+        until("Redis reports " + wanted, () -> server.call(command), answer -> answer.contains(wanted));
     }
 
     private static void append(RedisJournal journal, String text) {

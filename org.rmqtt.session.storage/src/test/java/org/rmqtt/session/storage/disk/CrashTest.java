@@ -10,21 +10,20 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.test.support.Seeds;
 
 /**
  * Processes that use one journal after the other, on a disk that loses power, has no room or fails, held against a map: what is
  * found is what there was after some write, and never before the last one that was told of.
  */
 class CrashTest {
-    private static final int SEEDS = Integer.getInteger("rmqtt.seeds", 40);
     private static final int PROCESSES = 12;
     private static final int STEPS = 120;
     private static final int SEGMENT_BYTES = 24 * 1024;
 
     @Test
     void findsWhatWasThereAfterSomeWrite() {
-        long first = Long.getLong("rmqtt.seed", 1);
-        for (long seed = first; seed < first + SEEDS; seed++) {
+        for (long seed : Seeds.rounds("rmqtt.seeds", 40)) {
             try {
                 new Story(seed).run();
             } catch (AssertionError | RuntimeException | IOException e) {

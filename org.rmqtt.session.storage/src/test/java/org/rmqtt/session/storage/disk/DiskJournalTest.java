@@ -3,6 +3,7 @@ package org.rmqtt.session.storage.disk;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.Closeable;
 import java.io.IOException;
@@ -204,9 +205,7 @@ class DiskJournalTest extends JournalContract {
             CountDownLatch kept = new CountDownLatch(1);
             journal.append(() -> new byte[1]);
             journal.whenKept(kept::countDown);
-            while (journal.trouble().isEmpty()) {
-                Thread.onSpinWait();
-            }
+            until("the journal reports the error", () -> !journal.trouble().isEmpty());
             assertThat(journal.trouble()).contains(folder.toString()).contains("removed or exchanged");
             assertThat(journal.hasRoom()).isFalse();
             assertThat(kept.getCount()).isEqualTo(1);

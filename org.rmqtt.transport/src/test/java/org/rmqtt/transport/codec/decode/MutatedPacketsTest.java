@@ -17,11 +17,12 @@ import java.util.Random;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.test.support.Seeds;
 
 /** Packets with random damage, from a seed: the decoder gives packets or a violation, and nothing else. */
 class MutatedPacketsTest {
     private static final int ROUNDS = Integer.getInteger("rmqtt.mutations", 40_000);
-    private static final long SEED = Long.getLong("rmqtt.seed", 20_250_101L);
+    private static final long SEED = Seeds.first();
     private static final int MAX_PACKET_SIZE = 4096;
 
     private static List<byte[]> packets(MqttVersion version) {
