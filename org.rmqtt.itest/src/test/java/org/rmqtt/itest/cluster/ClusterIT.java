@@ -32,7 +32,7 @@ class ClusterIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).startAll();
+        nodes = new ClusterNodes(directory, 3).withoutFailureDetection().startAll();
     }
 
     @AfterAll

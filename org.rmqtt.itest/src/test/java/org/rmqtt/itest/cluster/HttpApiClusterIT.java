@@ -40,7 +40,7 @@ class HttpApiClusterIT {
     static void start() throws Exception {
         // a node that stands still does not go down
         nodes = new ClusterNodes(directory, 3)
-                .key("node_down_timeout", "\"1h\"")
+                .withoutFailureDetection()
                 .brokerKey("plugins.default_startups", STARTUPS)
                 .startAll();
     }

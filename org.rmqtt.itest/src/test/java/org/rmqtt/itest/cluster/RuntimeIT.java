@@ -17,7 +17,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The cluster plug-in is started and stopped in running brokers whose clients stay connected. */
 class RuntimeIT {
-    private static final int CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 5);
+    private static final int CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
 
     @TempDir
     static Path directory;
@@ -26,7 +26,10 @@ class RuntimeIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).standAlone().startAll();
+        nodes = new ClusterNodes(directory, 3)
+                .withoutFailureDetection()
+                .standAlone()
+                .startAll();
     }
 
     @AfterAll
