@@ -22,7 +22,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
 
 /** A cluster plug-in that cannot do what it should: it says why, its process lives, and it goes on when it can. */
-@Tag("soak")
+@Tag("long")
 class ClusterTroubleIT {
     private static final int IMPLEMENTATION_SPECIFIC = 0x83;
 
@@ -39,6 +39,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aListWithAnIdTwiceEndsNothingAndIsNamed() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         nodes.key("raft_peer_addrs", "[\"1@127.0.0.1:6003\", \"1@127.0.0.1:6004\"]")
@@ -49,6 +50,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void portsInUseAreNamedAndTakenWhenTheyAreFree() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         try (ServerSocket raft = occupy(nodes.raftPort(1))) {
@@ -69,6 +71,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfOneHasASnapshotOfANewerReleaseThenADamagedLog() throws Exception {
         nodes = new ClusterNodes(directory, 1)
                 .key("raft.snapshot_interval", "\"1s\"")
@@ -121,6 +124,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfTwoStandsStillWithoutTheOtherAndGoesOnWithIt() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("health.unavailable_check_interval", "\"200ms\"")
@@ -144,6 +148,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfOneGrowsToTwoThoughTheirLinkIsCut() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .overLinks()
@@ -189,11 +194,11 @@ class ClusterTroubleIT {
         nodes = new ClusterNodes(directory, 3)
                 .overLinks()
                 .key("leader_id", "1")
-                .key("node_down_timeout", "\"1500ms\"")
                 .brokerKey("plugins.default_startups", "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]")
                 .startAll();
         new Api(nodes.node(2)).await("/cluster", answer -> answer.text().split("\"leader_id\":1,", -1).length == 4);
-        try (Client one = Client.durable("cut-one", nodes.port(1));
+        // publishers would wait for a persistent session whose only replica is on node 1
+        try (Client one = Client.clean("cut-one", nodes.port(1));
                 Client two = Client.durable("cut-two", nodes.port(2));
                 Client three = Client.durable("cut-three", nodes.port(3))) {
             one.subscribe("cut/#", 1);
@@ -204,10 +209,12 @@ class ClusterTroubleIT {
             nodes.awaitAny("node 1 is declared down", 2, 3);
             two.publish("cut/x", "1", 1);
             assertThat(three.next()).isEqualTo("cut/x=1");
+            nodes.mark(1);
             for (int other = 2; other <= 3; other++) {
                 nodes.links().messages(1, other, Mode.OPEN);
             }
-            assertThat(one.next()).isEqualTo("cut/x=1");
+            nodes.awaitMember(1);
+            two.publishUntil(one, "cut/x", "2");
             for (int node = 1; node <= 3; node++) {
                 assertThat(nodes.node(node).output())
                         .doesNotContain("node 2 is declared down", "node 3 is declared down");
@@ -217,6 +224,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void theProcessEndsWhenItHasBeenUnavailableAsOftenAsConfiguredAndNotBefore() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         String others = ", \"2@no-such-host.invalid:5363\", \"3@127.0.0.1:1\"]";

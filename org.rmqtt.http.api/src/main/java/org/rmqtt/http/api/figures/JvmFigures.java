@@ -46,7 +46,7 @@ public final class JvmFigures implements AutoCloseable {
         return meters;
     }
 
-    private static JsonObject show(Meter meter) {
+    static JsonObject show(Meter meter) {
         Meter.Id id = meter.getId();
         JsonObject json = new JsonObject();
         json.addProperty("name", id.getName());

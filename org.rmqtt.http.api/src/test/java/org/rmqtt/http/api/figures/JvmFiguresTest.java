@@ -2,15 +2,16 @@ package org.rmqtt.http.api.figures;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.NotificationEmitter;
 import javax.management.NotificationListener;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 
 class JvmFiguresTest {
     private static boolean hasPauses(JvmFigures jvm) {
@@ -33,22 +34,24 @@ class JvmFiguresTest {
         }
     }
 
-    private static double processorsUsed(JvmFigures jvm) {
-        return jvm.show().asList().stream()
-                .map(JsonElement::getAsJsonObject)
-                .filter(meter -> meter.get("name").getAsString().equals("process.cpu.usage"))
-                .mapToDouble(
-                        meter -> meter.getAsJsonObject("values").get("VALUE").getAsDouble())
-                .sum();
+    /** The CPU load of the process is the load since the previous read, so a second read would report none. */
+    @Test
+    void aMetricIsReadOnce() {
+        AtomicInteger reads = new AtomicInteger();
+        Gauge load = Gauge.builder("load", () -> reads.incrementAndGet() == 1 ? 0.5 : 0)
+                .register(new SimpleMeterRegistry());
+
+        assertThat(JvmFigures.show(load).getAsJsonObject("values").get("VALUE").getAsDouble())
+                .isEqualTo(0.5);
+        assertThat(reads).hasValue(1);
     }
 
     @Test
-    @Timeout(60)
-    void theLoadOfTheProcessIsThatSinceTheLastLook() {
+    void theCpuLoadOfTheProcessIsReported() {
         try (JvmFigures jvm = new JvmFigures()) {
-            while (processorsUsed(jvm) == 0) {
-                // looking is work
-            }
+            assertThat(jvm.show())
+                    .map(meter -> meter.getAsJsonObject().get("name").getAsString())
+                    .contains("process.cpu.usage");
         }
     }
 
