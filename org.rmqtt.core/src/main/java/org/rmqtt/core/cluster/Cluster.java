@@ -82,7 +82,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     private final SessionMover mover;
     final InboxMover inboxes;
     private final StateObserver reaper;
-    private final Heartbeat heartbeat;
+    final Heartbeat heartbeat;
     private final LogExchange exchange = new LogExchange(this);
     private final MemberReadiness readiness = new MemberReadiness(this);
     final ScheduledExecutorService thread;
@@ -324,7 +324,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     private void suspend(CommandLog oldLog, AbsentLog absent) {
         if (log == oldLog) {
             LOG.info("node {} keeps its place in the cluster while the plug-in is updated", parts.nodeId());
-            heartbeat.tell(absent);
+            heartbeat.tell(AbsentLog.millisLeft(absent));
             inboxes.rest(true);
             exchange.suspend(oldLog);
             // before the next heartbeat, which would say that the node is back

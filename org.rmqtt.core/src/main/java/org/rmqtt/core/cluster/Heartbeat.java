@@ -54,8 +54,8 @@ final class Heartbeat implements StateObserver {
             cluster.liveness.restart();
         }
         try {
-            tell(log);
-            for (NodeRef dead : cluster.liveness.dead(log, timeout)) {
+            tell(AbsentLog.millisLeft(log));
+            for (NodeRef dead : cluster.liveness.dead(log.status(), timeout)) {
                 cluster.replica.submit(new Command.NodeDown(dead, System.currentTimeMillis()), ReplyHandler.NONE);
             }
             if (cluster.liveness.isDeafLeader(log.status(), timeout)) {
@@ -77,10 +77,10 @@ final class Heartbeat implements StateObserver {
                 () -> beat(member), Math.min(timeout / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
     }
 
-    /** Tells all nodes that this one is alive, and for how long it may be without a log. */
-    void tell(CommandLog log) {
+    /** Tells all nodes that this one is alive, and for how long it may be silent without being declared down. */
+    void tell(long silentMillis) {
         cluster.liveness.tell(
-                heartbeat().setAwayMillis(AbsentLog.millisLeft(log)),
+                heartbeat().setAwayMillis(silentMillis),
                 cluster.settings().nodeDownTimeout().toNanos());
     }
 

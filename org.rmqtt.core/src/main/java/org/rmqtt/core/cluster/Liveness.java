@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -18,8 +17,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out which nodes are dead. Every node tells every other one that it is alive, and whom it has heard of; the leader
  * of the log declares a node down when a majority of those that are up has not heard of it for the detection time, or when
- * the log itself has not. A new leader waits one detection time first, and longer for a node that has said that its plug-in
- * is being updated.
+ * the log itself has not. A new leader waits one detection time first, and longer for a node that has announced that it is
+ * leaving or that its plug-in is being updated.
  */
 final class Liveness implements StateObserver {
     private static final Logger LOG = LoggerFactory.getLogger(Liveness.class);
@@ -103,8 +102,7 @@ final class Liveness implements StateObserver {
     }
 
     /** The nodes to be declared down; empty unless this node leads and has led for long enough. */
-    List<NodeRef> dead(CommandLog log, long timeoutNanos) {
-        LogStatus status = log.status();
+    List<NodeRef> dead(LogStatus status, long timeoutNanos) {
         long timeoutMillis = timeoutNanos / 1_000_000;
         List<NodeRef> dead = new ArrayList<>();
         if (!status.isLeader()

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -390,6 +391,8 @@ final class LogExchange {
             cluster.parts.closeClients().accept(ReasonCode.SERVER_SHUTTING_DOWN);
             flushLoops(left(deadline));
         }
+        // this thread sends the heartbeats, and is blocked from here until NodeLeft is applied
+        cluster.heartbeat.tell(Math.min(COPIES_MILLIS + NOTICE_MILLIS, left(deadline)));
         // what only this node has would go with it
         awaitThat(() -> !cluster.inboxes.hasOnlyCopies(), Math.min(deadline, in(COPIES_MILLIS)));
         cluster.parts.log().close();
@@ -405,7 +408,9 @@ final class LogExchange {
         List<Imports.Session> staying = watch.staying();
         if (staying == null) {
             LOG.warn("the cluster could not be told that this node leaves ({}); it will find out", reply);
-            staying = cluster.replica.with(state -> Imports.of(state, ref, false));
+            // NodeLeft may still be applied, and removes the connected clients from the state
+            staying = cluster.replica.with(
+                    state -> Objects.requireNonNullElseGet(watch.staying(), () -> Imports.of(state, ref, false)));
         } else if (reply instanceof CommandReply.Accepted) {
             handOver(
                     leaveBarrier,

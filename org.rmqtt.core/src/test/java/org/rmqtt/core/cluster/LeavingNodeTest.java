@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -81,5 +83,22 @@ class LeavingNodeTest {
                     return known != null && known.isOnline();
                 })
                 .containsExactly("stays");
+    }
+
+    /** Declared down, it would lose the sessions of its connected clients to other nodes. */
+    @Test
+    void aLeavingNodeIsNotDeclaredDownThoughItSendsNoHeartbeats() {
+        LogStatus silent =
+                new LogStatus("", "leader", "", 1, 1, 60_000, List.of(), Map.of(2L, 60_000L, 3L, 0L), Map.of());
+        Liveness leader = nodes.node(1).cluster.liveness;
+        assertThat(leader.dead(silent, 1)).containsExactly(nodes.ref(2));
+
+        nodes.net().hold(2);
+        CompletableFuture<Void> left =
+                CompletableFuture.runAsync(() -> nodes.net().leave(2, false));
+
+        until("the leader tolerates the silence", () -> leader.dead(silent, 1).isEmpty());
+        nodes.net().goOn(2);
+        left.join();
     }
 }
