@@ -16,15 +16,16 @@ import org.rmqtt.api.connection.SessionLoop;
 public final class AppliedReports {
     private final Map<Long, Long> applied = new HashMap<>();
     private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::index));
-    private final LongPredicate isSilent;
+    private final LongPredicate isHeard;
 
     /** One timer serves all: a lower index has waited longer. */
     private boolean hasTimer;
 
     private record Wait(long index, SessionLoop loop, Runnable then, long dueNanos, Runnable onTimeout) {}
 
-    AppliedReports(LongPredicate isSilent) {
-        this.isSilent = isSilent;
+    /** Waits only for nodes that are up and not silent. One that was declared down may still report, and never catch up. */
+    AppliedReports(LongPredicate isHeard) {
+        this.isHeard = isHeard;
     }
 
     /** A node has said where it is. */
@@ -88,7 +89,7 @@ public final class AppliedReports {
         }
         long everywhere = Long.MAX_VALUE;
         for (Map.Entry<Long, Long> node : applied.entrySet()) {
-            if (!isSilent.test(node.getKey())) {
+            if (isHeard.test(node.getKey())) {
                 everywhere = Math.min(everywhere, node.getValue());
             }
         }

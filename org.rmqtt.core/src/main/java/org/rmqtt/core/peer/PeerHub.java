@@ -69,7 +69,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final WillNumbers wills = new WillNumbers();
     private final OfferedNumbers offered;
     private final AppliedWaits waits = new AppliedWaits();
-    private final AppliedReports reports = new AppliedReports(this::isSilent);
+    private final AppliedReports reports = new AppliedReports(this::hears);
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
     private final List<NodeRef> upInCommand = new ArrayList<>();
     private final List<MovedClient> movedInCommand = new ArrayList<>();

@@ -101,4 +101,27 @@ class LeavingNodeTest {
         nodes.net().goOn(2);
         left.join();
     }
+
+    /** A node with a full disk is such a node: its log has stopped, and its heartbeats have not. */
+    @Test
+    void aSubscriptionDoesNotWaitForANodeThatIsDeclaredDownAndStillSends() {
+        nodes.net().lag(3);
+        nodes.apply(new Command.NodeDown(nodes.ref(3), 1));
+        Cluster one = nodes.node(1).cluster;
+        one.liveness.restart();
+        until("node 3 has sent a heartbeat", () -> one.liveness.hasSpoken(3));
+
+        CompletableFuture<Void> subAck = new CompletableFuture<>();
+        one.hub
+                .reports()
+                .whenAll(
+                        List.of(2L),
+                        one.hub.applied(),
+                        nodes.node(1).loop(),
+                        () -> subAck.complete(null),
+                        3_600_000,
+                        () -> {});
+
+        until("the SUBACK is sent", subAck::isDone);
+    }
 }

@@ -13,7 +13,7 @@ class AppliedReportsTest {
     private static final long HOUR = 3_600_000;
 
     private final Set<Long> silent = new HashSet<>();
-    private final AppliedReports reports = new AppliedReports(silent::contains);
+    private final AppliedReports reports = new AppliedReports(node -> !silent.contains(node));
     private final List<String> told = new ArrayList<>();
     private final ManualLoop loop = new ManualLoop();
 
