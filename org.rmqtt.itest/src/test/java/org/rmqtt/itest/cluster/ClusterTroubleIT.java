@@ -1,6 +1,7 @@
 package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -109,7 +110,7 @@ class ClusterTroubleIT {
         }
         nodes.launch(1);
         assertThat(nodes.node(1).awaitLine(line -> line.contains("the cluster is down on this node")))
-                .contains("log segment ", " is damaged", "empty the storage folder");
+                .contains("log segment ", " is damaged", "empty its storage folder");
         nodes.node(1).awaitLine(line -> line.contains("Banner RMQTT"));
         assertThat(nodes.node(1).isAlive()).isTrue();
     }
@@ -180,7 +181,8 @@ class ClusterTroubleIT {
                 assertThat(one.subscribe("refused", 1)).isEqualTo(IMPLEMENTATION_SPECIFIC);
                 nodes.links().between(1, 2, Mode.OPEN, 0);
                 nodes.await(1, "the node is available again");
-                assertThat(one.subscribe("granted", 1)).isEqualTo(1);
+                // commands fail fast for raft.grpc_breaker_retry_interval after the last failure
+                until("a subscription is granted", () -> one.subscribe("granted", 1) == 1);
                 two.publish("grows/x", "healed", 1);
                 assertThat(one.next()).isEqualTo("grows/x=healed");
                 assertThat(two.stayedConnected()).isTrue();
@@ -230,13 +232,13 @@ class ClusterTroubleIT {
         String others = ", \"2@no-such-host.invalid:5363\", \"3@127.0.0.1:1\"]";
         nodes.key("node_grpc_addrs", "[\"1@127.0.0.1:" + nodes.nodePort(1) + "\"" + others)
                 .key("raft_peer_addrs", "[\"1@127.0.0.1:" + nodes.raftPort(1) + "\"" + others)
-                .key("health.unavailable_check_interval", "\"300ms\"")
+                .key("health.unavailable_check_interval", "\"2s\"")
                 .key("health.max_continuous_unavailable_count", "4")
                 .key("health.exit_on_node_unavailable", "true")
                 .key("health.exit_code", "77");
         nodes.launch(1);
         nodes.await(1, "waiting for node 2, 3 to form a cluster");
-        nodes.await(1, "no-such-host.invalid");
+        nodes.node(1).awaitLine(line -> line.contains("no-such-host.invalid"));
         nodes.await(1, "was unavailable in 4 checks in a row");
         assertThat(nodes.node(1).awaitExit()).isEqualTo(77);
     }
