@@ -115,6 +115,24 @@ class ShellIT {
     }
 
     @Test
+    void aBundleIsStoppedStartedAndUpdatedByItsNameOrNumber() throws Exception {
+        String name = "org.rmqtt.ban";
+        String number = shell("lb", "-s", name).text().replaceFirst("(?s).*?(\\d+)\\|Active.*", "$1");
+        for (String bundle : List.of(name, number)) {
+            Answer answer = shell(
+                    directory.resolve("data"),
+                    "stop B\nlb -s N\nstart -t B\nlb -s N\nstop B\nlb -s N\nstart B\nupdate B\nlb -s N\n"
+                            .replace("B", bundle)
+                            .replace("N", name));
+            assertThat(answer.code()).as(answer.text()).isZero();
+            assertThat(answer.text()).containsSubsequence("Resolved", "Active", "Resolved", "Active");
+        }
+        Answer unknown = shell("start", "org.rmqtt.nothing");
+        assertThat(unknown.code()).isEqualTo(1);
+        assertThat(unknown.text()).contains("org.rmqtt.nothing");
+    }
+
+    @Test
     void aClientIsTracedOnDemand() throws Exception {
         int mark = broker.mark();
         assertThat(shell("trace", "client", "traced").text()).contains("traced: client traced");
