@@ -142,8 +142,10 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     /** This node is part of a cluster with these nodes up; while nothing is applied. */
     public void join(NodeRef newOwn, Collection<NodeRef> up) {
-        own = newOwn;
+        // frames are accepted as soon as the incarnation is set, and what they trigger must find the peers
+        own = new NodeRef(newOwn.id(), own.incarnation());
         know(up);
+        own = newOwn;
         reports.retain(peers.keySet());
         forEachLoop(set -> {
             set.delivery().setForwarder(set);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.time.Duration;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 
@@ -134,5 +136,33 @@ class JoiningNodeTest {
         nodes.restart(1);
         nodes.route(2, "2");
         TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, 3, "1", "2"));
+    }
+
+    /** A frame can complete the hand-over of a session, which would be dropped if its new owner were still unknown. */
+    @Test
+    void aNodeKnowsItsPeersBeforeItAcceptsFramesForItsNewIncarnation() {
+        try (TestNode fresh = new TestNode(4)) {
+            PeerHub hub = fresh.cluster.hub;
+            NodeRef own = new NodeRef(4, 100);
+            List<NodeRef> whileReading = new ArrayList<>();
+            List<NodeRef> up = List.of(nodes.ref(1), own);
+
+            hub.join(own, new AbstractList<>() {
+                @Override
+                public NodeRef get(int index) {
+                    whileReading.add(hub.own());
+                    return up.get(index);
+                }
+
+                @Override
+                public int size() {
+                    return up.size();
+                }
+            });
+
+            assertThat(whileReading).isNotEmpty().doesNotContain(own);
+            assertThat(hub.own()).isEqualTo(own);
+            assertThat(hub.peers()).containsExactly(nodes.ref(1));
+        }
     }
 }

@@ -121,7 +121,7 @@ final class TestCluster implements AutoCloseable {
     void awaitHeld(String client, long node, String... texts) {
         until(client + " is complete on node " + node, () -> !node(node).isAwaited(client));
         List<String> held = new ArrayList<>();
-        until(client + " has got " + List.of(texts) + " on node " + node + ", not only " + held, () -> {
+        until(client + " has got " + List.of(texts) + " on node " + node, () -> {
             held.addAll(node(node).take(client));
             return held.size() >= texts.length;
         });
