@@ -77,6 +77,7 @@ final class OutboundLane {
         fresh.request(Integer.MAX_VALUE);
     }
 
+    /** A call that is still opening ends with its channel: gRPC refuses to cancel one while another thread starts it. */
     void close(String why) {
         ClientCall<byte[], byte[]> last;
         boolean wasOpen;
@@ -86,10 +87,8 @@ final class OutboundLane {
             last = call;
             call = null;
         }
-        if (last != null) {
-            last.cancel(why, null);
-        }
         if (wasOpen) {
+            last.cancel(why, null);
             peer.listener().onLost(peer.nodeId(), number, why);
         }
     }

@@ -43,6 +43,17 @@ class PeerNetworkTest {
     }
 
     @Test
+    void closesWhileItsLanesAreOpening() throws IOException {
+        for (int round = 0; round < 20; round++) {
+            try (Node one = new Node(settings(1, addresses))) {
+                for (int lane = 0; lane < 64; lane++) {
+                    assertThat(one.network.send(2, lane, Node.frame(0))).isFalse();
+                }
+            }
+        }
+    }
+
+    @Test
     void repliesOnTheLaneThatBroughtAFrame() throws IOException {
         try (Node one = new Node(settings(1, addresses));
                 Node two = new Node(settings(2, addresses))) {
