@@ -134,18 +134,21 @@ class RedisIT extends RestartIT {
     void writesAllAnewWhenRedisHasLostIt() throws Exception {
         try (BrokerProcess broker = broker().start()) {
             subscribeAndLeave(broker.port(), "absent", "lost");
+            subscribeAndLeave(broker.port(), "other", "lost");
             try (Client publisher = Client.clean("publisher", broker.port())) {
-                publisher.publish("lost", "1", 1);
+                publisher.publish("lost", "1", 1).publish("lost", "2", 2);
                 publisher.retain("kept", "1");
                 int from = broker.mark();
                 redis.call("-a", "unspeakable", "--no-auth-warning", "FLUSHALL");
-                broker.awaitLine(from, line -> line.contains("Redis has everything again"));
-                publisher.publish("lost", "2", 1);
+                broker.awaitLine(from, line -> line.contains("Rewrote the journal to Redis"));
+                publisher.publish("lost", "3", 1);
             }
         }
         try (BrokerProcess broker = broker().start();
-                Client absent = Client.durable("absent", broker.port())) {
-            assertThat(absent.next(2)).containsExactly("lost=1", "lost=2");
+                Client absent = Client.durable("absent", broker.port());
+                Client other = Client.durable("other", broker.port())) {
+            assertThat(absent.next(3)).containsExactly("lost=1", "lost=2", "lost=3");
+            assertThat(other.next(3)).containsExactly("lost=1", "lost=2", "lost=3");
             absent.subscribe("kept", 1);
             assertThat(absent.next()).isEqualTo("kept=1");
         }

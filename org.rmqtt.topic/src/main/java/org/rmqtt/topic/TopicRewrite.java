@@ -19,6 +19,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.FilterInterceptor;
@@ -100,6 +101,11 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
 
     @Override
     public Interception onPublish(ClientInfo client, Message message) {
+        Origin.Kind kind = message.origin().kind();
+        if (kind == Origin.Kind.LASTWILL || kind == Origin.Kind.ADMIN) {
+            // these have been through topicOf
+            return Interception.PROCEED;
+        }
         String topic = topicOf(client, message.topic());
         return topic.equals(message.topic()) ? Interception.PROCEED : Interception.replace(message.withTopic(topic));
     }

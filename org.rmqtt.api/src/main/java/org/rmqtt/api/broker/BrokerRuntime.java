@@ -24,9 +24,11 @@ public interface BrokerRuntime {
     long nodeId();
 
     /**
-     * Publishes a message as if a client had, without asking interceptors and authorisers.
+     * Publishes a message as if a client had, without asking authorisers. Interceptors see it only if its origin is an operator or its
+     * topic is below {@code $SYS}. An operator's message may have a {@code $delayed} topic.
      *
-     * @return completes with whether anybody subscribes to it, once it is on its way to all of them in order
+     * @return completes with whether anybody subscribes to it, once it is on its way to all of them in order; fails with an
+     *     {@link IllegalStateException} if an interceptor rejects it or it cannot be delayed
      */
     CompletionStage<Boolean> publish(Message message);
 
@@ -74,7 +76,8 @@ public interface BrokerRuntime {
     CompletionStage<Long> owner(String clientId);
 
     /**
-     * Subscribes a session of this node on behalf of its client, without asking interceptors and authorisers.
+     * Subscribes a session of this node on behalf of its client. Interceptors are asked, and so are authorisers: at once if the client
+     * is connected, and else when it resumes its session.
      *
      * @param filter as the client would write it
      * @return completes with what a SUBACK would say; Topic Filter invalid (0x8F) if it is none, and No subscription existed

@@ -15,7 +15,10 @@ public final class OwnerFile {
      * @throws IOException if it cannot be written
      */
     public static void write(Path file, byte[] content) throws IOException {
-        Files.createDirectories(file.toAbsolutePath().getParent());
+        Path directory = file.toAbsolutePath().getParent();
+        if (!Files.isDirectory(directory)) {
+            Directories.createDurably(directory);
+        }
         WholeFile.write(file, content, true);
     }
 }

@@ -5,7 +5,9 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.security.ClientInfo;
 
 /**
- * Sees each PUBLISH of a client before it is authorised and routed. Called on the client's loop: it must be quick and
+ * Sees each PUBLISH of a client before it is authorised and routed; also wills when they are due, and messages of bridges, operators
+ * and {@code $SYS}. The topic of a will, of an operator's message and of {@code $SYS} can be changed only by {@link #topicOf}.
+ * Called on the client's loop: it must be quick and
  * must not block; {@link Interception#later} is for what takes time, and the client is not read meanwhile. If it throws,
  * the message goes on as if it were not there, and the failure is counted and logged.
  */

@@ -215,6 +215,10 @@ final class Broker implements AutoCloseable {
         }
     }
 
+    LoopContext systemContext() {
+        return contexts.get(0);
+    }
+
     /** The loop on which messages of the broker itself are routed. */
     SessionLoop systemLoop() {
         return loops.get(0);

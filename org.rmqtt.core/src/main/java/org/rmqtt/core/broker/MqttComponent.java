@@ -45,6 +45,13 @@ public final class MqttComponent {
         @Takes(from = "0")
         int max__sessions() default 0;
 
+        /** Whether offline sessions get QoS 0. */
+        @AttributeDefinition(
+                name = "Queue QoS 0 messages",
+                description = "Whether QoS 0 messages are queued for offline clients.")
+        @Takes
+        boolean mqueue__store__qos0() default true;
+
         /** How large a will. */
         @AttributeDefinition(
                 name = "Largest will",
@@ -78,6 +85,7 @@ public final class MqttComponent {
             broker.delayed().configure(config.delayed__publish__max(), config.delayed__publish__immediate());
             broker.memory().setLimit(MemoryBudget.heapShare(config.max__memory__percent()));
             broker.limits().setMaxSessions(config.max__sessions());
+            broker.registry().setStoresQos0(config.mqueue__store__qos0());
             broker.limits().setMaxWillBytes((int) ConfigValues.parseSize(config.max__will__size()));
         } catch (IllegalArgumentException e) {
             LOG.error("the limits of the node stay as they were: {}", e.getMessage());

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.ClusterView;
@@ -30,18 +31,21 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.core.broadcast.BroadcastNode;
-import org.rmqtt.core.client.Subscribing;
+import org.rmqtt.core.client.OperatorSubscriptions;
 import org.rmqtt.core.cluster.GivingUp;
 import org.rmqtt.core.cluster.RouteScan;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.peer.Streams;
-import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedPage;
+import org.rmqtt.core.session.BrokerMessages;
+import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
 import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.topic.DirectTopics;
 
 /** The running broker as a service. */
@@ -61,13 +65,45 @@ final class NodeRuntime implements BrokerRuntime {
     public CompletionStage<Boolean> publish(Message message) {
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
-            Hooks hooks = broker.hooks();
-            Message addressed = message.origin().kind() == Origin.Kind.ADMIN
-                    ? hooks.addressed(message.withTopic(hooks.topicOf(null, message.topic())))
-                    : message;
-            done.complete(broker.route(addressed).hasSubscribers());
+            if (message.origin().kind() == Origin.Kind.ADMIN || message.topic().startsWith("$SYS/")) {
+                intercept(message, done);
+            } else {
+                done.complete(broker.route(message).hasSubscribers());
+            }
         });
         return done;
+    }
+
+    private void intercept(Message message, CompletableFuture<Boolean> done) {
+        boolean isDelayed = DelayedTopic.isRequested(message.topic());
+        DelayedTopic delayed = isDelayed ? DelayedTopic.parse(message.topic()) : null;
+        if (isDelayed && delayed == null) {
+            done.completeExceptionally(new IllegalArgumentException(DelayedTopic.FORM));
+            return;
+        }
+        BrokerMessages.intercept(
+                broker.systemContext(),
+                BrokerMessages.unconnected(message.origin().clientId(), true),
+                message.withTopic(broker.hooks().topicOf(null, isDelayed ? delayed.topic() : message.topic())),
+                accepted -> route(accepted, delayed, done),
+                reason -> done.completeExceptionally(
+                        new IllegalStateException("a plug-in rejected the message: " + reason)));
+    }
+
+    private void route(Message accepted, DelayedTopic delayed, CompletableFuture<Boolean> done) {
+        LoopContext context = broker.systemContext();
+        // a client id in a $SYS topic does not name a receiver
+        Message message =
+                accepted.origin().kind() == Origin.Kind.ADMIN ? broker.hooks().addressed(accepted) : accepted;
+        switch (delayed == null
+                ? DelayedMessages.Outcome.PUBLISH_NOW
+                : BrokerMessages.delay(
+                        context, message.withNumber(context.delivery().nextNumber()), delayed.seconds())) {
+            case PUBLISH_NOW -> done.complete(broker.route(message).hasSubscribers());
+            case WAITS -> context.delivery().keeping().journal().whenKept(() -> done.complete(false));
+            case REFUSED ->
+                done.completeExceptionally(new IllegalStateException("too many delayed messages are queued"));
+        }
     }
 
     @Override
@@ -123,19 +159,20 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public CompletionStage<ReasonCode> subscribe(String clientId, String filter, QoS qos) {
         Session session = broker.services().registry().get(clientId);
-        Optional<TopicFilter> parsed = TopicFilter.parse(filter);
-        if (parsed.isEmpty()) {
+        if (TopicFilter.parse(filter).isEmpty()) {
             return CompletableFuture.completedFuture(ReasonCode.TOPIC_FILTER_INVALID);
         }
         return session == null
                 ? CompletableFuture.completedFuture(ReasonCode.NO_SUBSCRIPTION_EXISTED)
-                : Subscribing.subscribe(session, parsed.get(), qos);
+                : OperatorSubscriptions.subscribe(session, filter, qos);
     }
 
     @Override
     public CompletionStage<Boolean> unsubscribe(String clientId, String filter) {
         Session session = broker.services().registry().get(clientId);
-        return session == null ? CompletableFuture.completedFuture(false) : Subscribing.unsubscribe(session, filter);
+        return session == null
+                ? CompletableFuture.completedFuture(false)
+                : OperatorSubscriptions.unsubscribe(session, filter);
     }
 
     @Override
@@ -185,7 +222,10 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public CompletionStage<Map<String, Will>> wills(Collection<String> clientIds) {
-        return broker.cluster().read(state -> Views.wills(state, clientIds));
+        return broker.cluster()
+                .read(state -> Views.wills(state, clientIds))
+                .thenApply(wills -> wills.entrySet().stream()
+                        .collect(Collectors.toMap(Map.Entry::getKey, will -> DelayedTopic.shown(will.getValue()))));
     }
 
     @Override

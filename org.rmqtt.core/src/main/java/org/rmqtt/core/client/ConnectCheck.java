@@ -7,6 +7,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Property;
+import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.wire.WireMessages;
 
 /** What a CONNECT may ask for under the policy of its listener. Pure. */
@@ -39,7 +40,12 @@ final class ConnectCheck {
                     "the will asks for a QoS above " + policy.limits().maxQos().value());
         }
         int levels = policy.limits().maxTopicLevels();
-        if (connect.will() != null && levels > 0 && Topics.levels(connect.will().topic()) > levels) {
+        if (hasDelayedWill() && DelayedTopic.parse(connect.will().topic()) == null) {
+            return new Refusal(ReasonCode.TOPIC_NAME_INVALID, DelayedTopic.FORM);
+        }
+        if (connect.will() != null
+                && levels > 0
+                && Topics.levels(connect.will().topic()) > levels + (hasDelayedWill() ? 2 : 0)) {
             return new Refusal(ReasonCode.TOPIC_NAME_INVALID, "the will's topic has more than " + levels + " levels");
         }
         if (connect.will() != null && WireMessages.encode(connect.will()).getSerializedSize() > maxWillBytes) {
@@ -48,6 +54,13 @@ final class ConnectCheck {
                     "the will has more than " + maxWillBytes + " bytes with its topic and properties");
         }
         return keepAliveRefusal();
+    }
+
+    /** Whether the topic of the will asks for a delay, and the listener understands that. */
+    boolean hasDelayedWill() {
+        return connect.will() != null
+                && policy.access().delayedPublish()
+                && DelayedTopic.isRequested(connect.will().topic());
     }
 
     private boolean mayBeAssigned() {
@@ -120,7 +133,10 @@ final class ConnectCheck {
         return switch (wanted) {
             case NONE -> connect.username();
             case COMMON_NAME -> info.certificate().commonName();
-            case SUBJECT_DN -> info.certificate().subject();
+            case SUBJECT_DN ->
+                info.certificate().subject().isEmpty()
+                        ? null
+                        : info.certificate().subject();
         };
     }
 }

@@ -31,6 +31,7 @@ import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.core.topic.DelayedTopic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -167,10 +168,7 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
-        will = rewritten(connect.will());
-        Authorization.Request request = will == null
-                ? null
-                : new Authorization.Request(Authorizer.Action.PUBLISH, will.topic(), will.qos(), will.retain());
+        Authorization.Request request = connect.will() == null ? null : prepareWill(connect.will());
         client.letIn(info, login, request);
         Permission permission =
                 will == null ? Permission.UNDISPUTED : client.authorization().decide(request, this::willAuthorized);
@@ -179,16 +177,13 @@ final class ConnectFlow {
         }
     }
 
-    private Will rewritten(Will asked) {
-        return asked == null
-                ? null
-                : new Will(
-                        services().hooks().topicOf(info, asked.topic()),
-                        asked.payload(),
-                        asked.qos(),
-                        asked.retain(),
-                        asked.delaySeconds(),
-                        asked.properties());
+    /** Sets the will as it is stored, and returns the request for the topic that it will be published to. */
+    private Authorization.Request prepareWill(Will asked) {
+        DelayedTopic delayed = check.hasDelayedWill() ? DelayedTopic.parse(asked.topic()) : null;
+        String topic = services().hooks().topicOf(info, delayed == null ? asked.topic() : delayed.topic());
+        will = DelayedTopic.withTopic(
+                asked, delayed == null ? topic : new DelayedTopic(delayed.seconds(), topic).forWill());
+        return new Authorization.Request(Authorizer.Action.PUBLISH, topic, will.qos(), will.retain());
     }
 
     /** A will is a PUBLISH that the client asks for in advance. */

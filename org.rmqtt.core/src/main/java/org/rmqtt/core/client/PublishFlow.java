@@ -31,13 +31,14 @@ import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.core.topic.DelayedTopic;
 
 /**
  * The way of a client's PUBLISH: checked, intercepted, authorised, retained, routed, acknowledged; MQTT 5.0 sections 3.3
  * and 4.3. Confined to the session's loop. When nobody has to be asked, a message takes no object but itself.
  */
 final class PublishFlow {
-    private static final String DELAYED = "$delayed/";
+
     private static final long NOW = -1;
     private static final long CONGESTION_POLL_MILLIS = 1;
     private static final long STORAGE_POLL_MILLIS = 100;
@@ -216,7 +217,7 @@ final class PublishFlow {
     }
 
     private void receive(Message message, int packetId) {
-        boolean delayed = policy.access().delayedPublish() && message.topic().startsWith(DELAYED);
+        boolean delayed = policy.access().delayedPublish() && DelayedTopic.isRequested(message.topic());
         int levels = policy.limits().maxTopicLevels();
         if (delayed) {
             receiveDelayed(message, packetId);
@@ -232,24 +233,14 @@ final class PublishFlow {
 
     /** The prefix is taken off before anybody is asked, so that rules see the topic that will be published to. */
     private void receiveDelayed(Message message, int packetId) {
-        String topic = message.topic();
-        int end = topic.indexOf('/', DELAYED.length());
-        long seconds = end < 0 ? NOW : seconds(topic.substring(DELAYED.length(), end));
-        if (seconds == NOW || end + 1 == topic.length()) {
+        DelayedTopic delayed = DelayedTopic.parse(message.topic());
+        if (delayed == null) {
             refuse(
                     new Incoming(message, message.qos(), packetId, NOW),
                     ReasonCode.TOPIC_NAME_INVALID,
-                    "a delayed topic has the form $delayed/{seconds}/{topic}");
+                    DelayedTopic.FORM);
         } else {
-            intercept(new Incoming(message.withTopic(topic.substring(end + 1)), message.qos(), packetId, seconds));
-        }
-    }
-
-    private static long seconds(String text) {
-        try {
-            return Integer.parseUnsignedInt(text) & 0xFFFF_FFFFL;
-        } catch (NumberFormatException e) {
-            return NOW;
+            intercept(new Incoming(message.withTopic(delayed.topic()), message.qos(), packetId, delayed.seconds()));
         }
     }
 

@@ -89,12 +89,15 @@ final class SubscribeFlow {
         for (Ranked.Named<AutoSubscriber> each : hooks.autoSubscribers().all()) {
             entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(client.client()), List.of()));
         }
+        if (!entries.isEmpty()) {
+            context.clientEvents().subscribeReceived(client.client(), entries);
+        }
         client.hold(Hold.AUTO_SUBSCRIPTION);
         proceed(new Pending(new Subscribe(AUTOMATIC, entries, PropertySet.NONE), authorization.stamp()));
     }
 
     void onSubscribe(Subscribe packet) {
-        context.clientEvents().subscribeReceived(client.client(), packet);
+        context.clientEvents().subscribeReceived(client.client(), packet.entries());
         for (Subscribe.Entry entry : packet.entries()) {
             if (entry.options().noLocal() && entry.filter().startsWith("$share/")) {
                 client.violation(ReasonCode.PROTOCOL_ERROR, "No Local on a shared subscription [MQTT5-3.8.3-4]");
@@ -135,16 +138,7 @@ final class SubscribeFlow {
     }
 
     private String rewrite(String filter) {
-        if (connection.info().isInner()) {
-            return filter;
-        }
-        String current = filter;
-        for (Ranked.Named<FilterInterceptor> interceptor :
-                context.services().hooks().filterInterceptors().all()) {
-            String before = current;
-            current = context.services().hooks().ask(interceptor, it -> it.rewrite(client.client(), before), before);
-        }
-        return current;
+        return connection.info().isInner() ? filter : context.services().hooks().rewriteFilter(client.client(), filter);
     }
 
     /** Whether the client is to get the topics of the filter that it has asked for: not if wildcards have changed places. */

@@ -106,7 +106,7 @@ public final class Subscribing {
         session.outbound().allow(filter.filter().filter());
         session.context()
                 .clientEvents()
-                .subscribed(session.client(), filter.filter().text(), filter.options());
+                .subscribed(session.knownClient(), filter.filter().text(), filter.options());
         return ReasonCode.granted(filter.options().qos());
     }
 
@@ -116,7 +116,7 @@ public final class Subscribing {
             session.context().delivery().backlog().unsubscribed(session.clientId(), session, gone);
             session.outbound().unsubscribed(gone.filter());
         });
-        session.context().clientEvents().unsubscribed(session.client(), filter);
+        session.context().clientEvents().unsubscribed(session.knownClient(), filter);
     }
 
     /**

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Portion;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
@@ -24,17 +25,23 @@ public final class CopyJournal {
 
     private final CopyStore store;
     private final LongSupplier room;
+    private final Runnable requestResend;
     private final KeptCopies earlier = new KeptCopies();
     private long number = HeldInbox.newSet();
     private boolean isNumberKept;
     private boolean isNumberSaid;
 
+    /** Whether the journal has lost records of a replica since the primaries were last asked to resend. */
+    private volatile boolean isIncomplete;
+
     /**
      * For a store that is empty.
      *
      * @param room how many bytes of memory are free for what is brought back; any thread
+     * @param requestResend asks the primaries to send their replicas again
      */
-    public CopyJournal(CopyStore store, LongSupplier room) {
+    public CopyJournal(CopyStore store, LongSupplier room, Runnable requestResend) {
+        this.requestResend = requestResend;
         this.store = store;
         this.room = room;
     }
@@ -61,10 +68,15 @@ public final class CopyJournal {
     }
 
     /** The journal is back, and what it has given is out of date, but for what this names. */
-    public synchronized void stay(LongConsumer records) {
+    public synchronized void stay(Journal journal, LongConsumer records) {
         earlier.clear();
         store.replaceAll((held, isWhole) -> {
-            held.stay(records);
+            held.stay(own -> {
+                if (JournalAttachment.hasLost(journal, own)) {
+                    isIncomplete = true;
+                }
+                records.accept(own);
+            });
             return held;
         });
     }
@@ -77,6 +89,12 @@ public final class CopyJournal {
 
     /** The journal has everything: it may say so from now on. */
     public synchronized void name(Journal journal) {
+        if (isIncomplete) {
+            isIncomplete = false;
+            LOG.warn(
+                    "The journal has lost replicas of other nodes' sessions; requesting them again from their primaries");
+            requestResend.run();
+        }
         if (!isNumberKept) {
             isNumberKept = true;
             long kept = number;
@@ -126,6 +144,9 @@ public final class CopyJournal {
             }
             portion.learn(to - from, bytes.sum() - before);
             from = to;
+        }
+        if (read.size() < own.length) {
+            isIncomplete = true;
         }
         store.replace(held.id, (now, isWhole) -> now == held ? now.inMemory(read) : now);
         return bytes.sum();

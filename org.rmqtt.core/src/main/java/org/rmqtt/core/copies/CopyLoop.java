@@ -301,6 +301,18 @@ public final class CopyLoop {
         all.forEach(inbox -> inbox.renew(target));
     }
 
+    /** Asks a primary to send this node's replicas again. */
+    public void requestResend(long primary) {
+        assert loop.isInside();
+        link.send(primary, CopiesProto.newBuilder().setResendTo(link.own()).build(), 0, applied -> {});
+    }
+
+    /** A follower has lost records: it is sent all its replicas again. */
+    public void resend(long target) {
+        assert loop.isInside();
+        all.forEach(inbox -> inbox.resend(target));
+    }
+
     /** Nodes have fallen silent, or answer again. */
     public void heard() {
         assert loop.isInside();

@@ -282,6 +282,14 @@ public final class LedInbox {
         }
     }
 
+    /** A follower has lost records, and is sent all of them again. */
+    void resend(long node) {
+        if (targets.removeIf(target -> target.node == node)) {
+            confirmations.forget(node);
+            follow();
+        }
+    }
+
     /** What tells one row of changes to a node from the one before; null if it gets none. */
     Object stream(long node) {
         return target(node);

@@ -83,13 +83,20 @@ record StoredEntries(long[] numbers, StoredMessage[] messages) {
                 message.remember(content);
             }
             if (record == null || content == null) {
-                LOG.error("the message of record {} cannot be read and is lost", numbers[i]);
+
                 new StoredEntries(new long[] {numbers[i]}, new StoredMessage[] {message}).drop(journal);
             } else if (message == null) {
                 entries.add(Inbox.Entry.of(numbers[i], record, content, null));
             } else {
                 entries.add(Inbox.Entry.of(numbers[i], record, null, KeptMessage.there(content, loop, message)));
             }
+        }
+        if (entries.size() < numbers.length) {
+            LOG.error(
+                    "Lost {} queued messages: journal records {} to {} are missing or damaged",
+                    numbers.length - entries.size(),
+                    numbers[0],
+                    numbers[numbers.length - 1]);
         }
         return entries;
     }

@@ -126,7 +126,8 @@ final class StoredMessage {
     /** An entry is about to be written: the record of the message that it names. */
     synchronized long use(Journal current, Message message) {
         goTo(current);
-        if (users++ == 0 && number == 0) {
+        users++;
+        if (number == 0) {
             number = current.append(new Content(message));
         }
         return number;
@@ -175,7 +176,12 @@ final class StoredMessage {
         if (journal != newJournal) {
             journal = newJournal;
             users = shelved;
-            records.accept(number);
+            if (JournalAttachment.hasLost(newJournal, number)) {
+                // sessions that have the message in memory write it again
+                number = 0;
+            } else {
+                records.accept(number);
+            }
             if (received != 0 && isReleased || isUntold) {
                 // that may have happened while there was no journal
                 received = append();

@@ -9,6 +9,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
@@ -28,7 +29,7 @@ public final class Keeper {
 
     private final List<KeptPart> parts;
     private final Passage passage;
-    private Journal current;
+    private JournalAttachment current;
 
     /** Whether a journal has gone, so that it may come back. */
     private boolean hasLeft;
@@ -44,7 +45,8 @@ public final class Keeper {
      *
      * @throws IOException if the journal cannot be used
      */
-    public synchronized void use(Journal journal) throws IOException {
+    public synchronized void use(Journal offered) throws IOException {
+        JournalAttachment journal = new JournalAttachment(offered);
         long[] records = new long[2];
         LongStream.Builder numbers = LongStream.builder();
         try (Taking taking = new Taking((number, record) -> {
@@ -68,7 +70,7 @@ public final class Keeper {
         }
         try {
             if (records[1] > 0) {
-                writeAnew(journal, numbers.build());
+                writeAnew(journal, numbers.build().toArray());
             } else {
                 parts.forEach(part -> part.restore(journal));
             }
@@ -89,16 +91,18 @@ public final class Keeper {
     }
 
     /** A crash leaves what was there before, or all that there is now. */
-    private void writeAnew(Journal journal, LongStream recovered) {
+    private void writeAnew(JournalAttachment journal, long[] recovered) {
         CountDownLatch kept = new CountDownLatch(1);
         journal.atOnce(() -> {
             LongStream.Builder staying = LongStream.builder();
+            journal.setRecovered(recovered);
             parts.forEach(part -> part.stay(journal, staying));
+            journal.setRecovered(null);
             long[] some = staying.build().sorted().toArray();
             if (some.length == 0) {
                 journal.clear();
             } else {
-                recovered
+                Arrays.stream(recovered)
                         .filter(number -> Arrays.binarySearch(some, number) < 0)
                         .forEach(journal::drop);
             }
@@ -125,7 +129,7 @@ public final class Keeper {
 
     /** The journal is about to go: this process goes on without. */
     public synchronized void leave(Journal journal) {
-        if (current == journal) {
+        if (current != null && current.wraps(journal)) {
             current = null;
             hasLeft = true;
             passage.close();

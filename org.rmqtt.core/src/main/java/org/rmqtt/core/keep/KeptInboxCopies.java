@@ -37,7 +37,7 @@ public final class KeptInboxCopies implements KeptPart {
 
     @Override
     public void stay(Journal journal, LongConsumer records) {
-        copies.stay(records);
+        copies.stay(journal, records);
     }
 
     @Override

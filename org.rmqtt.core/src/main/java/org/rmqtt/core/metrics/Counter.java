@@ -69,6 +69,7 @@ public enum Counter {
     DROPPED_TOO_LARGE("messages.dropped.too.large"),
     DROPPED_SESSION_ENDED("messages.dropped.session.ended"),
     DROPPED_REFUSED("messages.dropped.refused"),
+    QOS0_SKIPPED("messages.qos0.skipped"),
     RETAINED_REFUSED("retained.refused"),
     RETAINED_REFUSED_MEMORY("retained.refused.memory"),
     DELAYED("messages.delayed"),

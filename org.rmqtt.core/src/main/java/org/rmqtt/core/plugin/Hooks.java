@@ -123,6 +123,16 @@ public final class Hooks {
         return current;
     }
 
+    /** See {@link FilterInterceptor#rewrite}. */
+    public String rewriteFilter(ClientInfo client, String filter) {
+        String current = filter;
+        for (Ranked.Named<FilterInterceptor> each : filterInterceptors.all()) {
+            String before = current;
+            current = ask(each, interceptor -> interceptor.rewrite(client, before), before);
+        }
+        return current;
+    }
+
     /** A message as it is routed: for one client if its topic names one. */
     public Message addressed(Message message) {
         for (Ranked.Named<Addressing> each : addressings.all()) {

@@ -1,5 +1,7 @@
 package org.rmqtt.core.session;
 
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
@@ -14,14 +16,21 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventType;
 import org.rmqtt.core.topic.DirectTopics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What happens to the clients and sessions of one loop: counted, and told to the listeners that want it. An event that
  * nobody wants is not made. Confined to the loop.
  */
 public final class ClientEvents {
+    private static final Logger LOG = LoggerFactory.getLogger(ClientEvents.class);
+    private static final int MAX_LINES_PER_SECOND = 20;
+
     private final SessionServices services;
     private final Counters.Page counters;
+    private long loggedSecond;
+    private int linesLogged;
 
     ClientEvents(SessionServices services, Counters.Page counters) {
         this.services = services;
@@ -102,15 +111,14 @@ public final class ClientEvents {
 
     // ---- SUBSCRIBE and UNSUBSCRIBE
 
-    /** A SUBSCRIBE has come. */
-    public void subscribeReceived(ClientInfo client, Subscribe packet) {
+    /** A client asks for subscriptions, or somebody does for it. */
+    public void subscribeReceived(ClientInfo client, List<Subscribe.Entry> entries) {
         counters.add(Counter.SUBSCRIBE);
         if (wants(EventType.SUBSCRIBE_RECEIVED)) {
             long now = System.currentTimeMillis();
-            packet.entries()
-                    .forEach(entry -> emit(
-                            EventType.SUBSCRIBE_RECEIVED,
-                            new BrokerEvent.SubscribeReceived(client, entry.filter(), entry.options(), now)));
+            entries.forEach(entry -> emit(
+                    EventType.SUBSCRIBE_RECEIVED,
+                    new BrokerEvent.SubscribeReceived(client, entry.filter(), entry.options(), now)));
         }
     }
 
@@ -202,15 +210,8 @@ public final class ClientEvents {
         }
     }
 
-    /**
-     * A message waits for the client of a session.
-     *
-     * @param length how many wait in its queue, this one included; 0 if it is held back from that queue
-     */
-    void queued(Session session, Message message, QoS qos, int length) {
-        if (length > 0) {
-            counters.queued(length);
-        }
+    /** A message cannot be sent at once; listeners are told if its client is offline, whether the queue has room or not. */
+    void queued(Session session, Message message, QoS qos) {
         if (wants(EventType.MESSAGE_QUEUED) && !session.isOnline()) {
             emit(
                     EventType.MESSAGE_QUEUED,
@@ -238,6 +239,11 @@ public final class ClientEvents {
 
     /** The same for messages that are not in memory: nobody is told which. */
     void droppedUnread(Session session, DropReason reason, int count) {
+        boolean isLoss = reason != DropReason.SESSION_ENDED && reason != DropReason.REFUSED;
+        // a bridge logs the drops of its own queue
+        if (isLoss && !session.drops().isLogged() && session.outbound().feed() == null) {
+            logFirstDrop(session, reason);
+        }
         session.drops().add(reason, count);
         counters.add(
                 switch (reason) {
@@ -248,6 +254,31 @@ public final class ClientEvents {
                     case REFUSED -> Counter.DROPPED_REFUSED;
                 },
                 count);
+    }
+
+    /** Logs once for each session. If the loop is over its rate, a later drop of the session is logged instead. */
+    private void logFirstDrop(Session session, DropReason reason) {
+        String remedy =
+                switch (reason) {
+                    case EXPIRED -> "see the message's expiry and the listener's message_expiry_interval";
+                    case TOO_LARGE -> "see the client's Maximum Packet Size";
+                    default ->
+                        "the limit is max_mqueue_len = " + session.outbound().maxQueued();
+                };
+        long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+        linesLogged = second == loggedSecond ? linesLogged : 0;
+        loggedSecond = second;
+        if (linesLogged < MAX_LINES_PER_SECOND) {
+            linesLogged++;
+            session.drops().setLogged();
+            LOG.atWarn()
+                    .addKeyValue("clientid", session.clientId())
+                    .log(
+                            "Dropped a message for client {}: {}; {}. Further drops for this session are only counted",
+                            session.clientId(),
+                            reason.text(),
+                            remedy);
+        }
     }
 
     /** Whether anybody wants to know which messages are dropped. */

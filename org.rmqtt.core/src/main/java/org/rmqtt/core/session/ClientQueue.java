@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The messages that wait for the client of a session, bounded in number. If memory is short, only the first and the newest ones are in it,
  * and the journal has the others until the client comes to them. What the journal does not have is dropped then, the oldest first.
- * RMQTT's policy: a full queue drops a new QoS 0 message, but for QoS 1 and 2 its oldest one.
+ * A full queue drops a new QoS 0 message; for QoS 1 and 2 it drops its oldest QoS 0 message, or else its oldest one.
  * Confined to the session's loop.
  */
 final class ClientQueue implements Iterable<Queued> {
@@ -128,6 +128,12 @@ final class ClientQueue implements Iterable<Queued> {
         return near.take();
     }
 
+    /** Takes out the oldest QoS 0 message; null if there is none. */
+    Queued takeQos0() {
+        Queued entry = near.takeQos0();
+        return entry == null && far != null ? far.late.takeQos0() : entry;
+    }
+
     private WaitingLine last() {
         return far == null ? near : far.late;
     }
@@ -184,7 +190,10 @@ final class ClientQueue implements Iterable<Queued> {
         if (outbound.feed() != null) {
             outbound.feed().pushedOut();
         }
-        if (peek() != null) {
+        Queued qos0 = takeQos0();
+        if (qos0 != null) {
+            outbound.drop(qos0, DropReason.QUEUE_FULL);
+        } else if (peek() != null) {
             outbound.drop(near.take(), DropReason.QUEUE_FULL);
         } else if (far.reading != null && far.reading.dropped < far.reading.count) {
             far.reading.dropped++;
@@ -203,6 +212,11 @@ final class ClientQueue implements Iterable<Queued> {
     void shed() {
         while (outbound.memory().isTooMuch()) {
             if (leaveOne()) {
+                continue;
+            }
+            Queued qos0 = takeQos0();
+            if (qos0 != null) {
+                outbound.dropForMemory(qos0);
                 continue;
             }
             WaitingLine line = near.isEmpty() ? last() : near;
@@ -344,6 +358,9 @@ final class ClientQueue implements Iterable<Queued> {
             } else {
                 near.put(Queued.of(outbound.session().records().own(entry)));
             }
+        }
+        if (entries.size() < reading.count) {
+            outbound.droppedUnread(reading.count - entries.size());
         }
         from.portion.learn(entries.size(), bytes);
         from.tellWaiting();

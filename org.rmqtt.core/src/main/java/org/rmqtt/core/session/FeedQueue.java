@@ -103,13 +103,14 @@ public final class FeedQueue {
                 queue.readAhead();
                 return true;
             }
-            boolean isOld =
-                    head.message().isExpired(now) || now - head.message().createdMillis() > maxAgeMillis;
+            boolean isOld = head.message().isExpired(now)
+                    || now - head.message().createdMillis() > maxAgeMillis && !outbound.isRetained(head.message());
             if (!isOld && unwanted == 0 && !isTooLarge()) {
                 return true;
             }
+            Queued qos0 = isOld || unwanted > 0 ? null : queue.takeQos0();
             pushedOut();
-            outbound.drop(queue.take(), isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
+            outbound.drop(qos0 == null ? queue.take() : qos0, isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
         }
         if (!isPruningLater) {
             isPruningLater = true;

@@ -280,12 +280,22 @@ public final class Outbound {
     }
 
     private void enqueue(ClientQueue line, Queued entry) {
+        clientEvents().queued(session, entry.message(), entry.qos());
         if (feed != null && !feed.admits(entry)) {
             drop(entry, DropReason.QUEUE_FULL);
-        } else if (line.add(entry)) {
-            // what is held back comes here again
-            clientEvents().queued(session, entry.message(), entry.qos(), line == queue ? line.size() : 0);
+        } else if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
+            counters().add(Counter.QOS0_SKIPPED);
+            missed(entry);
+        } else if (line.add(entry) && line == queue) {
+            counters().queued(line.size());
         }
+    }
+
+    private boolean skipsQos0() {
+        return connection == null
+                && feed == null
+                && held == null
+                && !session.context().services().registry().storesQos0();
     }
 
     Session session() {
@@ -366,7 +376,7 @@ public final class Outbound {
         }
         long now = queue.isEmpty() ? 0 : System.currentTimeMillis();
         for (Queued next = queue.peek(); next != null; next = queue.peek()) {
-            if (next.isExpired(now, policy.expiry().message())) {
+            if (isExpired(next, now)) {
                 drop(queue.take(), DropReason.EXPIRED);
             } else if (mayWrite(next.qos()) && mayLeave(next.kept()) && takeToken()) {
                 queue.take();
@@ -395,6 +405,19 @@ public final class Outbound {
         if (revoked != null && !revoked.isRouted() && queue.isEmpty() && debt == null && held == null) {
             revoked = null;
         }
+    }
+
+    /** The listener's default lifetime does not apply to the retained message of a topic. */
+    private boolean isExpired(Queued entry, long now) {
+        return entry.isExpired(now, policy.expiry().message())
+                && (entry.message().isExpired(now) || !isRetained(entry.message()));
+    }
+
+    /** Whether a message is the one that its topic retains now. */
+    boolean isRetained(Message message) {
+        Message current =
+                message.retain() ? session.context().services().retained().current(message.topic()) : null;
+        return current != null && current.number() == message.number();
     }
 
     private void payDebt() {
@@ -737,7 +760,8 @@ public final class Outbound {
             // who has read the journal has seen to it that there is room; others may follow this one
             queue.put(entry);
             queue.trim();
-            clientEvents().queued(session, entry.message(), entry.qos(), queue.size());
+            counters().queued(queue.size());
+            clientEvents().queued(session, entry.message(), entry.qos());
         } else {
             enqueue(queue, entry);
         }
@@ -1009,7 +1033,7 @@ public final class Outbound {
         clearWindow();
         debt = null;
         queue.end(
-                told != null,
+                told != null || clientEvents().wantsDropped(),
                 unread -> {
                     SharedCopies.passOn(session, List.of(), List.of(unread));
                     if (told != null && unread.share() == null) {

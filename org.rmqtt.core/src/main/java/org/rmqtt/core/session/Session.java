@@ -320,7 +320,8 @@ public final class Session implements LocalClient {
                 : rewritten.shown(message);
     }
 
-    SessionConnection connection() {
+    /** Null while the client is offline. */
+    public SessionConnection connection() {
         return connection;
     }
 
@@ -332,6 +333,11 @@ public final class Session implements LocalClient {
     /** The client as it connected last, or null before its first CONNACK. */
     public ClientInfo client() {
         return client;
+    }
+
+    /** The same, with a placeholder if the client has had no connection to this process. */
+    public ClientInfo knownClient() {
+        return client() == null ? BrokerMessages.unconnected(clientId(), false) : client();
     }
 
     /** The authenticators say something else of the connected client. */

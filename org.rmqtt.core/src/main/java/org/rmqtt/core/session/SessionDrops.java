@@ -16,6 +16,15 @@ final class SessionDrops {
     private DropReason lastReason;
     private String lastTopic;
     private long lastMillis;
+    private boolean isLogged;
+
+    boolean isLogged() {
+        return isLogged;
+    }
+
+    void setLogged() {
+        isLogged = true;
+    }
 
     void add(DropReason reason, int count) {
         counts[reason.ordinal()] += count;

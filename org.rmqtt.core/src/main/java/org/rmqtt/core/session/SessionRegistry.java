@@ -8,6 +8,7 @@ import java.util.function.Function;
 /** The sessions of this node by client id. Any thread. */
 public final class SessionRegistry {
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
+    private volatile boolean storesQos0 = true;
 
     /** The session of a client, or null. */
     public Session get(String clientId) {
@@ -50,5 +51,14 @@ public final class SessionRegistry {
     /** Takes a session out, if it is the one there. */
     public void remove(Session session) {
         sessions.remove(session.clientId(), session);
+    }
+
+    /** Sets whether offline sessions queue QoS 0 messages. */
+    public void setStoresQos0(boolean stores) {
+        storesQos0 = stores;
+    }
+
+    boolean storesQos0() {
+        return storesQos0;
     }
 }

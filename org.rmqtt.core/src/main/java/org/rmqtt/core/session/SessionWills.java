@@ -4,10 +4,12 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.delivery.Routed;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.state.Obligation;
+import org.rmqtt.core.topic.DelayedTopic;
 
 /**
  * Publishes the wills of a session where its client has published, and so behind that. The shared state may owe a will
@@ -37,19 +39,32 @@ public final class SessionWills implements WillPublisher {
             whenAccepted.run();
             return;
         }
-        LoopContext context = session.context();
-        Routed routed = context.routeKept(
-                context.services()
-                        .hooks()
-                        .addressed(message(will, context.services().node().id())),
-                dropRecord);
-        Ticket ticket = routed.ticket();
         // a session that goes to another node waits for this, too
         session.transfer().beginPublishing();
         Runnable accepted = () -> {
             session.transfer().endPublishing();
             whenAccepted.run();
         };
+        DelayedTopic delayed = DelayedTopic.ofWill(will.will().topic());
+        // a later connection of the same client id may be another user's
+        ClientInfo client = session.epoch() == will.epoch() ? session.client() : null;
+        BrokerMessages.intercept(
+                session.context(),
+                client == null ? BrokerMessages.unconnected(will.clientId(), false) : client,
+                message(will, delayed == null ? will.will().topic() : delayed.topic(), client),
+                message -> route(message, delayed, dropRecord, accepted),
+                reason -> loop().execute(accepted));
+    }
+
+    private void route(Message will, DelayedTopic delayed, Runnable dropRecord, Runnable accepted) {
+        LoopContext context = session.context();
+        Message message = context.services().hooks().addressed(will);
+        if (delayed != null
+                && BrokerMessages.delay(context, message, delayed.seconds()) != DelayedMessages.Outcome.PUBLISH_NOW) {
+            context.delivery().keeping().journal().whenKept(accepted);
+            return;
+        }
+        Ticket ticket = context.routeKept(message, dropRecord).ticket();
         if (ticket == null) {
             // other loops are given it at the end of this turn
             loop().execute(accepted);
@@ -71,15 +86,20 @@ public final class SessionWills implements WillPublisher {
         return leaving != null && !leaving.sendWill();
     }
 
-    private static Message message(Obligation obligation, long node) {
+    private Message message(Obligation obligation, String topic, ClientInfo client) {
         Will will = obligation.will();
         return new Message(
-                will.topic(),
+                topic,
                 will.payload(),
                 will.qos(),
                 will.retain(),
                 will.properties(),
-                new Origin(Origin.Kind.LASTWILL, node, obligation.clientId(), null, null),
+                new Origin(
+                        Origin.Kind.LASTWILL,
+                        session.context().services().node().id(),
+                        obligation.clientId(),
+                        client == null ? null : client.username(),
+                        client == null ? null : client.connection().remoteText()),
                 System.currentTimeMillis(),
                 obligation.number());
     }

@@ -4,7 +4,6 @@ import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.routing.Share;
 
 /** What becomes of messages that came to a session by a shared subscription. On the session's loop. */
@@ -42,6 +41,8 @@ final class SharedCopies {
             // what a client may have taken in with QoS 2 is for nobody else [MQTT5-4.8.2-5]
             if (each.share != null && each.qos == QoS.AT_LEAST_ONCE) {
                 passOn(session, each.message, each.qos, each.share);
+            } else if (each.message != null) {
+                session.context().clientEvents().dropped(session, each.message, DropReason.SESSION_ENDED);
             }
         }
         waiting.forEach(each -> passOn(session, each.message(), each.qos(), each.share()));
@@ -52,7 +53,7 @@ final class SharedCopies {
         if (share == null
                 || qos == QoS.AT_MOST_ONCE
                 || !session.context().delivery().shared().passOn(message, share.filter(), session)) {
-            session.context().counters().add(Counter.DROPPED_SESSION_ENDED);
+            session.context().clientEvents().dropped(session, message, DropReason.SESSION_ENDED);
         }
         settled(session, share);
     }

@@ -1,30 +1,50 @@
 package org.rmqtt.core.session;
 
-import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.function.UnaryOperator;
+import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.memory.LoopMemory;
 
-/** A part of a {@link ClientQueue} that is in memory, which counts it. Confined to the session's loop. */
+/**
+ * A part of a {@link ClientQueue} that is in memory, which counts it. It is a ring buffer in which a QoS 0 message that is removed
+ * from the middle leaves a gap; the first and the last slot are never gaps. Confined to the session's loop.
+ */
 final class WaitingLine implements Iterable<Queued> {
+    private static final int MIN_CAPACITY = 8;
+
     private final Outbound outbound;
 
-    /** Made for the first message, which most clients never need. */
-    private ArrayDeque<Queued> entries;
+    /** Made for the first message, which most clients never need. Its length is a power of two. */
+    private Queued[] entries;
 
     /** What counts the memory of each of them. */
-    private ArrayDeque<LoopMemory.Holding> holdings;
+    private LoopMemory.Holding[] holdings;
 
+    private int head;
+
+    /** Slots in use from the head on, gaps included. */
+    private int span;
+
+    /** So many slots from the head on are known to hold no QoS 0 message. */
+    private int scanned;
+
+    private int size;
+    private int qos0Count;
     private long bytes;
 
     WaitingLine(Outbound outbound) {
         this.outbound = outbound;
     }
 
+    private int slot(int offset) {
+        return head + offset & entries.length - 1;
+    }
+
     boolean isEmpty() {
-        return entries == null || entries.isEmpty();
+        return size == 0;
     }
 
     /** Of topics and payloads. */
@@ -33,49 +53,97 @@ final class WaitingLine implements Iterable<Queued> {
     }
 
     int size() {
-        return entries == null ? 0 : entries.size();
+        return size;
     }
 
     /** The oldest message, which stays; null if there is none. */
     Queued peek() {
-        return entries == null ? null : entries.peek();
+        return size == 0 ? null : entries[head];
     }
 
     /** Takes out the oldest message; there must be one. */
     Queued take() {
-        Queued first = entries.poll();
-        bytes -= FeedQueue.bytesOf(first.message());
-        outbound.memory().release(first.message(), holdings.poll());
-        return first;
+        return remove(0);
     }
 
     /** The newest message, which stays; null if there is none. */
     Queued peekLast() {
-        return entries == null ? null : entries.peekLast();
+        return size == 0 ? null : entries[slot(span - 1)];
     }
 
     /** Takes out the newest message; there must be one. */
     Queued takeLast() {
-        Queued last = entries.pollLast();
-        bytes -= FeedQueue.bytesOf(last.message());
-        outbound.memory().release(last.message(), holdings.pollLast());
-        return last;
+        return remove(span - 1);
+    }
+
+    /** Takes out the oldest QoS 0 message, in amortised constant time; null if there is none. */
+    Queued takeQos0() {
+        if (qos0Count == 0) {
+            return null;
+        }
+        while (entries[slot(scanned)] == null || entries[slot(scanned)].qos() != QoS.AT_MOST_ONCE) {
+            scanned++;
+        }
+        return remove(scanned);
+    }
+
+    private Queued remove(int offset) {
+        int slot = slot(offset);
+        Queued entry = entries[slot];
+        LoopMemory.Holding holding = holdings[slot];
+        entries[slot] = null;
+        holdings[slot] = null;
+        size--;
+        qos0Count -= entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
+        bytes -= FeedQueue.bytesOf(entry.message());
+        while (span > 0 && entries[head] == null) {
+            head = slot(1);
+            span--;
+            scanned--;
+        }
+        while (span > 0 && entries[slot(span - 1)] == null) {
+            span--;
+        }
+        scanned = Math.max(0, Math.min(scanned, span));
+        outbound.memory().release(entry.message(), holding);
+        return entry;
     }
 
     /** Takes in a message for which there is room. */
     void put(Queued entry) {
-        if (entries == null) {
-            entries = new ArrayDeque<>();
-            holdings = new ArrayDeque<>();
+        if (entries == null || span == entries.length) {
+            resize();
         }
-        entries.add(entry);
+        int slot = slot(span++);
+        entries[slot] = entry;
+        holdings[slot] = outbound.memory().hold(entry.message());
+        size++;
+        qos0Count += entry.qos() == QoS.AT_MOST_ONCE ? 1 : 0;
         bytes += FeedQueue.bytesOf(entry.message());
-        holdings.add(outbound.memory().hold(entry.message()));
+    }
+
+    /** Closes the gaps, and leaves at least a quarter of the slots free. */
+    private void resize() {
+        int capacity = Math.max(MIN_CAPACITY, Integer.highestOneBit(size + size / 2) * 2);
+        Queued[] newEntries = new Queued[capacity];
+        LoopMemory.Holding[] newHoldings = new LoopMemory.Holding[capacity];
+        int next = 0;
+        for (int i = 0; i < span; i++) {
+            if (entries[slot(i)] != null) {
+                newEntries[next] = entries[slot(i)];
+                newHoldings[next++] = holdings[slot(i)];
+            }
+        }
+        entries = newEntries;
+        holdings = newHoldings;
+        head = 0;
+        span = size;
+        scanned = 0;
     }
 
     /**
-     * As long as there is not enough memory, older messages of up to twice the weight go: a session with more than its part
-     * comes down to it without losing everything at once.
+     * As long as there is not enough memory, older messages of up to twice the weight go, QoS 0 first: a session with more than its
+     * part comes down to it without losing everything at once.
      */
     boolean makeRoomFor(Queued entry) {
         if (entry.qos() == QoS.AT_MOST_ONCE) {
@@ -84,18 +152,19 @@ final class WaitingLine implements Iterable<Queued> {
         long weight = LoopMemory.weigh(entry.message());
         long freed = 0;
         while (freed < 2 * weight && !isEmpty() && !outbound.memory().admits(entry.message())) {
-            freed += LoopMemory.weigh(peek().message());
-            outbound.dropForMemory(take());
+            Queued victim = qos0Count > 0 ? takeQos0() : take();
+            freed += LoopMemory.weigh(victim.message());
+            outbound.dropForMemory(victim);
         }
         return freed >= weight || outbound.memory().admits(entry.message());
     }
 
     /** Puts others in the places of all messages; they hold the same. */
     void replaceAll(UnaryOperator<Queued> operator) {
-        if (entries != null) {
-            ArrayDeque<Queued> replaced = new ArrayDeque<>(entries.size());
-            entries.forEach(each -> replaced.add(operator.apply(each)));
-            entries = replaced;
+        for (int i = 0; i < span; i++) {
+            if (entries[slot(i)] != null) {
+                entries[slot(i)] = operator.apply(entries[slot(i)]);
+            }
         }
     }
 
@@ -109,6 +178,11 @@ final class WaitingLine implements Iterable<Queued> {
     /** All messages, the oldest first. */
     @Override
     public Iterator<Queued> iterator() {
-        return entries == null ? Collections.emptyIterator() : entries.iterator();
+        return size == 0
+                ? Collections.emptyIterator()
+                : IntStream.range(0, span)
+                        .mapToObj(i -> entries[slot(i)])
+                        .filter(Objects::nonNull)
+                        .iterator();
     }
 }

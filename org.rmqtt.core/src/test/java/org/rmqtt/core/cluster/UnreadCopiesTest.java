@@ -123,6 +123,24 @@ class UnreadCopiesTest {
     }
 
     @Test
+    void aFollowerWhoseJournalWasEmptiedGetsItsReplicasAgain() {
+        for (long follower = 2; follower <= 3; follower++) {
+            MemoryJournal disk = disks.get(follower);
+            disk.clear();
+            nodes.node(follower).leave(disk);
+            disk.write();
+            nodes.node(follower).use(disk);
+        }
+        until(
+                "the replicas are complete",
+                () -> copies(disks.get(2L)) + copies(disks.get(3L)) >= CLIENTS.size() * MESSAGES.size());
+        NodeRef lost = nodes.ref(1);
+        nodes.kill(1);
+        nodes.apply(new Command.NodeDown(lost, 1));
+        findAll();
+    }
+
+    @Test
     void aNodeThatGoesOnAloneKeepsThemForItself() {
         nodes.node(1).leave(false);
         until("nothing is kept for a cluster", () -> copies(disks.get(1L)) == 0);

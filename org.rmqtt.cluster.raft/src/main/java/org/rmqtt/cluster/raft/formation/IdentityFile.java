@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Properties;
 import java.util.TreeMap;
 import java.util.UUID;
+import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.disk.Disk;
 
 /** The file {@code identity} in the storage folder. */
@@ -36,7 +37,7 @@ public final class IdentityFile {
      */
     public Identity load(long nodeId) throws IOException {
         if (!Files.exists(file)) {
-            Files.createDirectories(file.getParent());
+            Directories.createDurably(file.getParent());
             Identity fresh = Identity.fresh(nodeId);
             store(fresh);
             return fresh;

@@ -34,6 +34,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.snapshot.Compression;
@@ -75,7 +76,7 @@ public final class RaftNode implements AutoCloseable {
         requireFree(settings.raft().bind());
         Path folder = GroupFolder.logs(settings.storage());
         GroupFolder.putOthersAside(settings.storage(), identity.cluster());
-        Files.createDirectories(folder);
+        Directories.createDurably(folder);
         machine = new LogStateMachine(
                 replica,
                 () -> Compression.valueOf(compression.get().toUpperCase(Locale.ROOT)),

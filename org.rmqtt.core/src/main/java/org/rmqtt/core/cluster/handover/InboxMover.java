@@ -100,7 +100,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
         LongSupplier room = () -> budget.hasPlenty() ? budget.free() : 0;
         this.store = new CopyStore(nodeDelivery.journal(), clients, room);
-        this.kept = new CopyJournal(store, room);
+        this.kept = new CopyJournal(store, room, this::requestResend);
         this.following = new FollowingMessages(clients, registry, hub);
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new CopyLoop[loops.size()];
@@ -500,6 +500,15 @@ public final class InboxMover implements StateObserver, Inboxes {
     /** Another node has sent changes of the copies that this one keeps. */
     public void onCopies(CopiesProto changes) {
         changes.getChangesList().forEach(store::take);
+        if (changes.getResendTo() != 0) {
+            onLoops(loop -> loop.resend(changes.getResendTo()));
+        }
+    }
+
+    private void requestResend() {
+        CopyLoop first = copies[0];
+        store.primaries().stream().filter(node -> node != ownNode).forEach(node -> first.loop()
+                .execute(() -> first.requestResend(node)));
     }
 
     /** The way to what other nodes have of inboxes. */

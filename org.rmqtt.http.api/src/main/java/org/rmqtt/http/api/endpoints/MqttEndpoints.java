@@ -7,8 +7,10 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -30,6 +32,7 @@ public final class MqttEndpoints {
     private static final int MAX_TOPIC_CHARS = 65_535;
     private static final int MAX_ALIAS = 65_535;
     private static final long MAX_EXPIRY = 0xFFFF_FFFFL;
+    private static final Pattern DELAYED = Pattern.compile("\\$delayed/\\d{1,9}/.+");
     private static final List<String> SUBSCRIBE_FIELDS = List.of("clientid", "topic", "topics", "qos");
     private static final List<String> UNSUBSCRIBE_FIELDS = List.of("clientid", "topic");
     private static final List<String> PUBLISH_FIELDS =
@@ -164,6 +167,9 @@ public final class MqttEndpoints {
             if (!Topics.isValidName(topic)) {
                 throw ApiException.bad("topic '" + topic + "' is no topic name");
             }
+            if (topic.startsWith("$delayed/") && !DELAYED.matcher(topic).matches()) {
+                throw ApiException.bad("topic '" + topic + "' must have the form $delayed/{seconds}/{topic}");
+            }
             if (Topics.hasControl(topic)) {
                 throw ApiException.bad("a topic has a control character, on which many clients close their connection");
             }
@@ -174,7 +180,7 @@ public final class MqttEndpoints {
         Origin origin = new Origin(Origin.Kind.ADMIN, queries.self(), body.word("clientid", "system"), null, null);
         List<Message> messages = new ArrayList<>();
         try {
-            MessageProperties properties = properties(body.object("properties"));
+            MessageProperties properties = properties(body.object("properties"), retain);
             for (String topic : topics) {
                 messages.add(new Message(topic, payload, qos, retain, properties, origin, System.currentTimeMillis()));
             }
@@ -184,7 +190,15 @@ public final class MqttEndpoints {
         CompletableFuture<?>[] ways = messages.stream()
                 .map(message -> runtime.publish(message).toCompletableFuture())
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(ways).thenApply(nothing -> Reply.text("ok"));
+        return CompletableFuture.allOf(ways).handle((nothing, failure) -> {
+            if (failure == null) {
+                return Reply.text("ok");
+            }
+            if (failure.getCause() instanceof IllegalStateException refused) {
+                throw new ApiException(409, refused.getMessage());
+            }
+            throw new CompletionException(failure.getCause());
+        });
     }
 
     private static byte[] payload(Body body) {
@@ -203,7 +217,7 @@ public final class MqttEndpoints {
         }
     }
 
-    private MessageProperties properties(Body given) {
+    private MessageProperties properties(Body given, boolean retain) {
         given.only(PROPERTIES);
         List<UserProperty> users = given.pairs("user_properties").stream()
                 .map(pair -> new UserProperty(pair[0], pair[1]))
@@ -218,7 +232,7 @@ public final class MqttEndpoints {
         given.number("topic_alias", 0, 0, MAX_ALIAS);
         return new MessageProperties(
                 given.number("payload_format_indicator", 0, 0, 1) == 1 || given.flag("is_utf8_payload", false),
-                lifetime > 0 ? lifetime : expirySeconds.getAsLong(),
+                lifetime > 0 ? lifetime : retain ? MessageProperties.NO_EXPIRY : expirySeconds.getAsLong(),
                 given.word("content_type", null),
                 responseTopic,
                 correlation == null ? null : correlation.getBytes(StandardCharsets.UTF_8),

@@ -80,7 +80,7 @@ final class Offer implements Runnable {
                 ServiceRegistration<Journal> registration =
                         context.registerService(Journal.class, journal, new Hashtable<>());
                 if (isOffered) {
-                    LOG.info("Redis has everything again");
+                    LOG.info("Rewrote the journal to Redis from memory");
                 }
                 isOffered = true;
                 ready.complete(null);

@@ -34,6 +34,7 @@ public final class RedisJournal implements Journal, Closeable {
 
     private static final long RETRY_MILLIS = 1000;
     private static final long CLOSE_MILLIS = 15_000;
+    private static final String FULL = "Redis has reached its maxmemory";
     private static final int READ_AT_ONCE = 100;
 
     /** Of what may wait, for what is sent again if Redis has lost it. */
@@ -57,6 +58,12 @@ public final class RedisJournal implements Journal, Closeable {
 
     /** Redis has lost what it had, and has not got it again yet. */
     private volatile boolean isOutdated;
+
+    /** Redis is at its {@code maxmemory}. It still stores what the broker has accepted. */
+    private volatile boolean isFull;
+
+    /** When it was last found full; confined to the writer. */
+    private long fullNanos;
 
     /** What is not confirmed yet. Written under the lock. */
     private volatile long bytes;
@@ -265,12 +272,15 @@ public final class RedisJournal implements Journal, Closeable {
 
     @Override
     public boolean hasRoom() {
-        return trouble.isEmpty() && !isOutdated && bytes <= mostWaitingBytes;
+        return trouble.isEmpty() && !isOutdated && !isFull && bytes <= mostWaitingBytes;
     }
 
     @Override
     public String trouble() {
-        return trouble.isEmpty() && isOutdated ? "Redis gets anew what it has lost" : trouble;
+        if (!trouble.isEmpty()) {
+            return trouble;
+        }
+        return isOutdated ? "Redis has lost its data, and the broker is rewriting it" : isFull ? FULL : "";
     }
 
     // ---- read
@@ -368,7 +378,7 @@ public final class RedisJournal implements Journal, Closeable {
     /** Takes what has come, once somebody waits for it or it has waited for a while; or nothing, if Redis is to hear of us. */
     private synchronized Changes take() throws InterruptedException {
         long now = System.nanoTime();
-        long end = now + BEAT_NANOS;
+        long end = now + (isFull ? TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS) : BEAT_NANOS);
         while (!isEnding && !waiting.hasChanges() && waiting.calls().isEmpty() && end - now > 0) {
             sleeps = true;
             TimeUnit.NANOSECONDS.timedWait(this, end - now);
@@ -395,6 +405,7 @@ public final class RedisJournal implements Journal, Closeable {
             try {
                 store.change(steps);
                 setTrouble("");
+                setFull(store.isFull());
                 return;
             } catch (RedisStore.LostException e) {
                 isOutdated = whenLost != null;
@@ -408,6 +419,23 @@ public final class RedisJournal implements Journal, Closeable {
                 setTrouble(e.getMessage());
                 pause(e);
             }
+        }
+    }
+
+    /** The state is held for a moment, so that a Redis at its limit does not flood the log. */
+    private void setFull(boolean isFullNow) {
+        long now = System.nanoTime();
+        if (isFullNow) {
+            fullNanos = now;
+            if (!isFull) {
+                isFull = true;
+                LOG.error(
+                        "{}; messages that must be persisted are rejected until queues drain or maxmemory is raised",
+                        FULL);
+            }
+        } else if (isFull && now - fullNanos >= TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS)) {
+            isFull = false;
+            LOG.info("Redis is below its maxmemory again; accepting messages");
         }
     }
 

@@ -7,9 +7,11 @@ import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
+import redis.clients.jedis.PushConsumerChain;
 import redis.clients.jedis.SslOptions;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
+import redis.clients.jedis.util.RedisInputStream;
 
 /**
  * A connection to the server that has some keys. In a cluster that may be another one than those that are known: then it says so,
@@ -49,18 +51,24 @@ final class RedisLink implements Closeable {
         address = better == null ? known.get(next++ % known.size()) : better;
         better = null;
         try {
-            connection = new Connection(
-                    new HostAndPort(address.host(), address.port()),
-                    DefaultJedisClientConfig.builder()
-                            .resp2()
-                            .connectionTimeoutMillis(CONNECT_MILLIS)
-                            .socketTimeoutMillis(timeoutMillis)
-                            .sslOptions(address.isSecure() ? SslOptions.defaults() : null)
-                            .user(address.user())
-                            .password(address.password())
-                            .database(address.database())
-                            .clientName("rmqtt")
-                            .build());
+            connection =
+                    new Connection(
+                            new HostAndPort(address.host(), address.port()),
+                            DefaultJedisClientConfig.builder()
+                                    .resp2()
+                                    .connectionTimeoutMillis(CONNECT_MILLIS)
+                                    .socketTimeoutMillis(timeoutMillis)
+                                    .sslOptions(address.isSecure() ? SslOptions.defaults() : null)
+                                    .user(address.user())
+                                    .password(address.password())
+                                    .database(address.database())
+                                    .clientName("rmqtt")
+                                    .build()) {
+                        @Override
+                        protected Object protocolRead(RedisInputStream in, PushConsumerChain pushes) {
+                            return BoundedReply.read(in, Runtime.getRuntime().maxMemory() / 4);
+                        }
+                    };
             return true;
         } catch (JedisException e) {
             throw failure(e);

@@ -61,6 +61,7 @@ final class RedisStore implements Closeable {
     private String name = "";
 
     private long lastStep;
+    private boolean isFull;
     private final Deque<Step> underWay = new ArrayDeque<>();
 
     /** Those that Redis has confirmed lately, the oldest first. */
@@ -147,9 +148,16 @@ final class RedisStore implements Closeable {
                 underWay.add(step);
                 send(step);
             } else {
-                confirm((Long) link.receive());
+                List<?> reply = (List<?>) link.receive();
+                isFull = reply.get(1).equals(1L);
+                confirm((Long) reply.get(0));
             }
         }
+    }
+
+    /** Whether Redis was at its {@code maxmemory} at the last change. */
+    boolean isFull() {
+        return isFull;
     }
 
     private void send(Step step) throws IOException {

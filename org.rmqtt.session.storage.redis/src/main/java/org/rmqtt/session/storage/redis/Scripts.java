@@ -3,6 +3,10 @@ package org.rmqtt.session.storage.redis;
 /**
  * What Redis does at a time. All have the same keys: a hash with the state of the journal, and the sorted set of its buckets. A
  * bucket is a hash whose name is that of the set and a number; it has {@link Changes#BUCKET} records at most, by their places.
+ *
+ * <p>A full Redis rejects a script only at its first write, and never rejects a delete. The scripts that write begin with a delete of
+ * nothing, so changes that the broker has accepted always go through, and with them the deletes that free memory. The broker applies
+ * backpressure instead.
  */
 final class Scripts {
     /** Whoever has not been heard of for so many seconds has the keys no longer. */
@@ -19,6 +23,7 @@ final class Scripts {
             local now = redis.call('TIME')[1]
             local isOurs = state[1] == ARGV[2] or ARGV[2] == '' and state[2] == ARGV[3]
             if state[1] and not isOurs and now - state[4] < %d then return state[3] end
+            redis.call('HDEL', KEYS[1], '')
             redis.call('HSET', KEYS[1], 'owner', ARGV[1], 'folder', ARGV[3], 'words', ARGV[4], 'seen', now, 'step', 0)
             return tonumber(state[5] or 0)
             """
@@ -35,13 +40,16 @@ final class Scripts {
      * Makes changes, once and in order. Arguments: the name of the process, the number of this step, the last record that counts
      * after it or nothing, and any number of changes: {@code +}, a bucket, a count, places and records; {@code -}, a bucket, a
      * count, places; {@code <}, a bucket, 0, for that bucket and all before it. Gives the last step that was done, or -1 if the
-     * keys are no longer those of the process.
+     * keys are no longer those of the process; and 1 if Redis is at its {@code maxmemory}, else 0.
      */
     static final String CHANGE =
             """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
-            if state[1] ~= ARGV[1] then return -1 end
-            if tonumber(ARGV[2]) ~= state[2] + 1 then return tonumber(state[2]) end
+            if state[1] ~= ARGV[1] then return {-1, 0} end
+            if tonumber(ARGV[2]) ~= state[2] + 1 then return {tonumber(state[2]), 0} end
+            local probe = redis.pcall('HSET', KEYS[1], 'step', state[2])
+            local full = type(probe) == 'table' and probe.err and string.find(probe.err, 'OOM') and 1 or 0
+            redis.call('HDEL', KEYS[1], '')
             local i = 4
             while ARGV[i] do
               local kind, bucket, count = ARGV[i], ARGV[i + 1], tonumber(ARGV[i + 2])
@@ -62,7 +70,7 @@ final class Scripts {
             end
             redis.call('HSET', KEYS[1], 'step', ARGV[2], 'seen', redis.call('TIME')[1])
             if ARGV[3] ~= '' then redis.call('HSET', KEYS[1], 'last', ARGV[3]) end
-            return tonumber(ARGV[2])
+            return {tonumber(ARGV[2]), full}
             """;
 
     /**

@@ -233,4 +233,27 @@ class OutageTest {
         after.close();
         assertThat(recover(journal("one")).values()).containsExactly("before", "after");
     }
+
+    @Test
+    void aFullRedisAppliesBackpressureAndRecoversByDraining() throws Exception {
+        server.call("CONFIG", "SET", "maxmemory", "3mb");
+        RedisJournal journal = journal("one");
+        recover(journal);
+        List<Long> numbers = new ArrayList<>();
+        while (journal.hasRoom()) {
+            numbers.add(append(journal, "x".repeat(100_000)));
+            kept(journal).join();
+        }
+        assertThat(journal.trouble()).contains("maxmemory");
+        // a write in front of the deletes, and a restart of the broker, while Redis is full
+        long last = append(journal, "last");
+        journal.close();
+        RedisJournal restarted = journal("one");
+        assertThat(recover(restarted)).hasSize(numbers.size() + 1);
+        awaitTrouble(restarted, "maxmemory");
+        numbers.forEach(restarted::drop);
+        until("Redis has room", restarted::hasRoom);
+        restarted.close();
+        assertThat(recover(journal("one"))).containsExactly(Map.entry(last, "last"));
+    }
 }

@@ -150,9 +150,14 @@ final class Compactor {
             file.force();
             folder.rename(unfinished, header.name());
             folder.force();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             segments.giveUpCopy();
-            file.close();
+            try (file) {
+                // it may hold the last free bytes of the disk
+                folder.delete(unfinished);
+            } catch (IOException again) {
+                e.addSuppressed(again);
+            }
             throw e;
         }
         segments.replace(some, copy);

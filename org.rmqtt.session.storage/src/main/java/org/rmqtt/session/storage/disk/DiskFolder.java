@@ -14,6 +14,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Directories;
 import org.rmqtt.launcher.lock.FolderLock;
 
 /** A folder of the file system, used by one process at a time and readable by its owner only. */
@@ -41,7 +42,7 @@ public final class DiskFolder implements Folder {
     public DiskFolder(Path path, long patienceMillis) throws IOException {
         this.path = path;
         try {
-            Files.createDirectories(path, OF_FOLDER);
+            Directories.createDurably(path, OF_FOLDER);
             lock = FolderLock.take(path, LOCK, patienceMillis);
         } catch (FolderLock.InUseException e) {
             throw e;

@@ -111,7 +111,7 @@ class CrashTest {
             }
         }
 
-        private void step() {
+        private void step() throws IOException {
             switch (random.nextInt(20)) {
                 case 0, 1, 2, 3 -> turn();
                 case 4 -> compact();
@@ -197,7 +197,7 @@ class CrashTest {
             isWriting = false;
         }
 
-        private void compact() {
+        private void compact() throws IOException {
             try {
                 disk.meanwhile(this::others);
                 while (store.compact(SEGMENT_BYTES, random.nextBoolean())) {
@@ -205,6 +205,9 @@ class CrashTest {
                 }
             } catch (IOException e) {
                 assertThat(e).hasMessageMatching("No space.*|.*force.*|Input.*");
+                assertThat(disk.folder().names())
+                        .as("files after a failed compaction")
+                        .noneMatch(Compactor::isUnfinished);
             } finally {
                 disk.meanwhile(() -> {});
             }

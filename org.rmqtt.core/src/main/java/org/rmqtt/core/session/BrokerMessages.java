@@ -1,0 +1,102 @@
+package org.rmqtt.core.session;
+
+import java.net.InetSocketAddress;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.rmqtt.api.connection.ConnectionInfo;
+import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.plugin.Interception;
+import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.plugin.Ranked;
+
+/** The steps that a PUBLISH goes through, for messages that come without one: wills, and those of operators and {@code $SYS}. */
+public final class BrokerMessages {
+    private static final InetSocketAddress NOWHERE = new InetSocketAddress("0.0.0.0", 0);
+    private static final ConnectionInfo NO_CONNECTION =
+            new ConnectionInfo(ConnectionInfo.INNER, NOWHERE, NOWHERE, null, ConnectionPolicy.DEFAULT);
+
+    private BrokerMessages() {}
+
+    /** What hooks see of a client that has had no connection to this process. */
+    public static ClientInfo unconnected(String clientId, boolean superuser) {
+        return new ClientInfo(clientId, null, MqttVersion.V5, superuser, NO_CONNECTION);
+    }
+
+    /**
+     * Runs the publish interceptors. The topic stays, because {@link PublishInterceptor#topicOf} has decided it.
+     *
+     * @param accepted gets the message as the interceptors have left it, on the loop
+     * @param rejected gets the reason instead, on the loop
+     */
+    public static void intercept(
+            LoopContext context,
+            ClientInfo client,
+            Message message,
+            Consumer<Message> accepted,
+            Consumer<String> rejected) {
+        new Chain(
+                        context,
+                        client,
+                        context.services().hooks().publishInterceptors().all(),
+                        accepted,
+                        rejected)
+                .ask(0, message);
+    }
+
+    private record Chain(
+            LoopContext context,
+            ClientInfo client,
+            Ranked.Named<PublishInterceptor>[] interceptors,
+            Consumer<Message> accepted,
+            Consumer<String> rejected) {
+        void ask(int index, Message message) {
+            if (index == interceptors.length) {
+                accepted.accept(message);
+                return;
+            }
+            Interception answer = context.services()
+                    .hooks()
+                    .ask(
+                            interceptors[index],
+                            each -> each.concerns(message.topic())
+                                    ? each.onPublish(client, message)
+                                    : Interception.PROCEED,
+                            Interception.PROCEED);
+            settle(index, message, answer);
+        }
+
+        private void settle(int index, Message message, Interception answer) {
+            if (answer instanceof Interception.Refuse refusal) {
+                context.counters().add(Counter.DROPPED_REFUSED);
+                rejected.accept(Objects.requireNonNullElse(
+                        refusal.reasonString(), refusal.reason().text()));
+            } else if (answer instanceof Interception.Replace replacement) {
+                ask(index + 1, replacement.message().withTopic(message.topic()).withNumber(message.number()));
+            } else if (answer instanceof Interception.Later later && later.stage() != null) {
+                later.stage().whenComplete((value, failure) -> context.loop().execute(() -> {
+                    if (failure != null) {
+                        context.services().hooks().failed(interceptors[index].name(), failure);
+                    }
+                    settle(index, message, value);
+                }));
+            } else {
+                ask(index + 1, message);
+            }
+        }
+    }
+
+    /** Holds a message back, and counts the outcome. */
+    public static DelayedMessages.Outcome delay(LoopContext context, Message message, long seconds) {
+        DelayedMessages.Outcome outcome = context.services().delayed().add(message, seconds, null);
+        if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {
+            context.counters()
+                    .add(outcome == DelayedMessages.Outcome.WAITS ? Counter.DELAYED : Counter.DELAYED_REFUSED);
+        }
+        return outcome;
+    }
+}
