@@ -42,6 +42,8 @@ public final class Main {
     private static void run(CommandLineOptions options) throws IOException, BundleException, InvalidSyntaxException {
         NodeDirectories directories = NodeDirectories.of(options);
         directories.prepare();
+        // the JDK reads it once, when any bundle creates the first HTTP client
+        System.getProperties().putIfAbsent("jdk.httpclient.allowRestrictedHeaders", "host");
         LogSetup.begin();
         Preloader.begin("rmqtt-ahead", Preloader::setUpLibrary);
         StartLog.begin();

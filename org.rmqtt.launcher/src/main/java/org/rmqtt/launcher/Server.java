@@ -18,6 +18,7 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.rmqtt.launcher.startup.Preloader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,7 @@ final class Server implements AutoCloseable {
     }
 
     void start(Path bundles) throws BundleException, InvalidSyntaxException, IOException {
+        Preloader.begin("rmqtt-signals", new ReloadSignal(framework)::install);
         framework.init();
         BundleContext context = framework.getBundleContext();
         installation = new Installation(context, bundles);

@@ -15,7 +15,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Consumer;
+import javax.net.ssl.X509ExtendedTrustManager;
 import org.rmqtt.api.http.HttpCalls;
+import org.rmqtt.api.tls.ClientTls;
 
 /**
  * Posts what the SDK's exporter writes, with Java's HTTP client on the executor that is given: the sender of the SDK leaves
@@ -41,13 +43,11 @@ final class CollectorSender implements HttpSender {
         this.config = config;
         this.executor = executor;
         this.rejections = rejections;
-        HttpClient.Builder builder = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .executor(executor)
-                .connectTimeout(config.getConnectTimeout());
-        if (config.getSslContext() != null) {
-            builder.sslContext(config.getSslContext());
-        }
+        HttpClient.Builder builder = HttpCalls.client().executor(executor).connectTimeout(config.getConnectTimeout());
+        builder.sslContext(
+                config.getTrustManager() instanceof X509ExtendedTrustManager trust
+                        ? ClientTls.context(trust)
+                        : ClientTls.context(null, null));
         client = builder.build();
     }
 

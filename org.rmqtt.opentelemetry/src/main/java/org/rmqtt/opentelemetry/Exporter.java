@@ -102,7 +102,7 @@ final class Exporter implements AutoCloseable {
         } else {
             tally.exported.increment();
             if (failing.getAndSet(false)) {
-                LOG.info("OpenTelemetry: {} takes figures again", settings.endpoint());
+                LOG.info("OpenTelemetry: {} takes figures again", settings.collector());
             }
         }
     }
@@ -115,7 +115,7 @@ final class Exporter implements AutoCloseable {
         if (!failing.getAndSet(true)) {
             LOG.warn(
                     "OpenTelemetry: {} does not take figures: {}; it is tried every {}, and said when it does",
-                    settings.endpoint(),
+                    settings.collector(),
                     detail(failure),
                     settings.interval());
         }
@@ -128,7 +128,7 @@ final class Exporter implements AutoCloseable {
             sayRejectedAt = System.nanoTime() + SAY_REJECTED_NANOS;
             LOG.warn(
                     "OpenTelemetry: {} rejects {} points of an export: {}",
-                    settings.endpoint(),
+                    settings.collector(),
                     rejection.points(),
                     rejection.reason());
         }

@@ -42,7 +42,7 @@ public final class OpenTelemetry implements PluginFigures {
         @AttributeDefinition(
                 name = "Endpoint",
                 description = "http://host:port/path or https://host:port/path; the path is used as it is.")
-        @Takes
+        @Takes(schemes = {"http", "https"})
         String endpoint() default "http://127.0.0.1:4318/v1/metrics";
 
         /** How often. */
@@ -112,7 +112,7 @@ public final class OpenTelemetry implements PluginFigures {
         if (before != null) {
             before.close();
         }
-        LOG.info("OpenTelemetry: figures to {} every {}", settings.endpoint(), settings.interval());
+        LOG.info("OpenTelemetry: figures to {} every {}", settings.collector(), settings.interval());
     }
 
     private Map<String, Long> allCounters() {

@@ -17,6 +17,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.http.HttpCalls;
 
 /**
  * The checked settings.
@@ -62,30 +64,30 @@ record OtlpSettings(
                 authorities(config.ca__certificate()));
     }
 
+    /** The endpoint for log lines. */
+    String collector() {
+        return HostAlias.reveal(endpoint.toString());
+    }
+
     private static URI endpoint(String text) {
         URI uri;
         try {
-            uri = URI.create(text);
+            uri = HttpCalls.url(text);
         } catch (IllegalArgumentException e) {
-            throw badEndpoint(text, " (" + e.getMessage() + ")");
+            throw badEndpoint(text);
         }
-        boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
-        if (!http
-                || uri.getHost() == null
-                || uri.getRawUserInfo() != null
-                || uri.getRawQuery() != null
-                || uri.getRawFragment() != null) {
-            throw badEndpoint(text, "");
+        if (uri.getRawUserInfo() != null || uri.getRawQuery() != null || uri.getRawFragment() != null) {
+            throw badEndpoint(text);
         }
         return uri;
     }
 
     /** What stands before an at sign may be a password, also in a text that is no URI. */
-    private static IllegalArgumentException badEndpoint(String text, String detail) {
+    private static IllegalArgumentException badEndpoint(String text) {
         return text.contains("@")
                 ? new IllegalArgumentException(
                         OpenTelemetry.PID + ": endpoint: it must not have a user and a password; they go into headers")
-                : CHECK.bad("endpoint", text, "it must be http://host:port/path or https://host:port/path" + detail);
+                : CHECK.bad("endpoint", text, "it must be http://host:port/path or https://host:port/path");
     }
 
     private static Map<String, String> headers(String[] texts) {

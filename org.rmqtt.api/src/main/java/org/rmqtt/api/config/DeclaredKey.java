@@ -47,6 +47,9 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
         if (type == boolean.class) {
             return new ValueType.Flag();
         }
+        if (takes != null && takes.schemes().length > 0) {
+            return new ValueType.Url(List.of(takes.schemes()), type == String[].class);
+        }
         if (type == String[].class) {
             boolean keepsBlanks = takes != null && takes.value() == Takes.Form.CHOICES;
             return keepsBlanks ? new ValueType.Choices() : new ValueType.Texts();

@@ -30,7 +30,9 @@ public interface KeyCatalog {
     /** The same for one value: the address of a server may have credentials. */
     static boolean isSecret(String key, Object value) {
         String text = value instanceof Object[] list ? Arrays.toString(list) : String.valueOf(value);
-        return isSecret(key) || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@");
+        return isSecret(key)
+                || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@")
+                || key.matches("bridges\\.\\d+\\.server") && text.contains("?");
     }
 
     /**

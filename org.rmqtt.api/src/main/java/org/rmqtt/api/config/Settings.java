@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -42,7 +43,9 @@ public record Settings(String pid) {
 
     private Object value(DeclaredKey key, Object written) {
         Object value = key.absent() instanceof String[] ? written : single(written);
-        boolean isText = key.type() instanceof ValueType.Text || key.type() instanceof ValueType.Rate;
+        boolean isText = key.type() instanceof ValueType.Text
+                || key.type() instanceof ValueType.Rate
+                || key.type() instanceof ValueType.Url url && !url.isList();
         if (value == null || !isText && value.toString().isBlank()) {
             return key.absent();
         }
@@ -50,7 +53,9 @@ public record Settings(String pid) {
     }
 
     private Object convert(String key, Object value, ValueType type) {
-        return read(key, value, () -> type.convert(value));
+        String text = value instanceof Object[] list ? Arrays.toString(list) : value.toString();
+        boolean mayBeSecret = type instanceof ValueType.Url && text.matches("(?s).*[@?].*");
+        return read(key, mayBeSecret ? "..." : type instanceof ValueType.Url ? text : value, () -> type.convert(value));
     }
 
     /** Some forms have a list for every key. */

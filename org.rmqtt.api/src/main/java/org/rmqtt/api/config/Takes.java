@@ -49,6 +49,9 @@ public @interface Takes {
     /** The words that are allowed; none for any text. */
     String[] words() default {};
 
+    /** Makes the text, or each text of a list, a URL with one of these schemes. The empty scheme also allows a file name. */
+    String[] schemes() default {};
+
     /** When a change counts, in the words of the configuration's manual: live, new connections, anew, start. */
     String change() default "live";
 }

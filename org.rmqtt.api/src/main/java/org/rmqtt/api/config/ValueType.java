@@ -1,12 +1,19 @@
 package org.rmqtt.api.config;
 
 import java.lang.reflect.Array;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.http.HttpCalls;
 
 /**
  * What a key takes: turns a value as somebody has written it, in a file, a variable, a form or JSON, into the property that
@@ -200,7 +207,8 @@ public sealed interface ValueType {
 
     /** An address such as {@code 0.0.0.0:1883}. */
     record Address() implements ValueType {
-        private static final Pattern FORM = Pattern.compile("(?:\\[[0-9a-fA-F:.]+]|[^:\\[\\]]+):(\\d{1,5})");
+        private static final Pattern FORM =
+                Pattern.compile("(?:\\[[0-9a-fA-F:.]+(?:%[\\w.-]+)?]|[^:\\[\\]]+):(\\d{1,5})");
 
         @Override
         public Object convert(Object value) {
@@ -215,6 +223,65 @@ public sealed interface ValueType {
         @Override
         public String allowed() {
             return "an address with a port from 0 to 65535, such as 0.0.0.0:1883";
+        }
+    }
+
+    /**
+     * A URL, or a list of URLs. An empty text stands for none.
+     *
+     * @param schemes the allowed schemes; the empty one allows a file name
+     */
+    record Url(List<String> schemes, boolean isList) implements ValueType {
+        private static final Pattern SERVER = Pattern.compile(
+                "(?:.*@)?(?:\\[[0-9A-Fa-f:.]+(?:%[\\w.-]+)?]|[^\\[\\]:/?#@\\s]+)(?::(\\d{1,5}))?(?:/\\d{0,6})?");
+
+        @Override
+        public Object convert(Object value) {
+            if (!isList) {
+                return check(value.toString());
+            }
+            return Arrays.stream((String[]) new Texts().convert(value))
+                    .map(this::check)
+                    .toArray(String[]::new);
+        }
+
+        private String check(String text) {
+            String[] parts = text.strip().split(":(?=/)", 2);
+            String scheme = parts.length < 2 || parts[0].length() < 2 ? "" : parts[0].toLowerCase(Locale.ROOT);
+            if (text.isBlank() && !isList) {
+                return "";
+            } else if (!schemes.contains(scheme)) {
+                throw refused(this, null);
+            } else if (scheme.startsWith("http")) {
+                HttpCalls.url(text);
+            } else if (!scheme.isEmpty() && !(scheme.equals("file") ? isFile(text) : isServer(parts[1]))) {
+                throw refused(this, null);
+            }
+            return text;
+        }
+
+        private static boolean isFile(String url) {
+            try {
+                return Path.of(URI.create(url)).getNameCount() > 0;
+            } catch (IllegalArgumentException e) {
+                return false;
+            }
+        }
+
+        private static boolean isServer(String rest) {
+            Matcher server = SERVER.matcher(rest.replaceFirst("^//", ""));
+            int port = server.matches() ? Integer.parseInt(Objects.requireNonNullElse(server.group(1), "1")) : 0;
+            return rest.startsWith("//") && port > 0 && port <= 65_535;
+        }
+
+        @Override
+        public String allowed() {
+            return (isList ? "a list of URLs" : "a URL") + " such as "
+                    + schemes.stream()
+                            .map(scheme -> scheme.isEmpty()
+                                    ? "a file name"
+                                    : scheme.equals("file") ? "file:///path" : scheme + "://host:port")
+                            .collect(Collectors.joining(" or "));
         }
     }
 

@@ -1,16 +1,21 @@
 package org.rmqtt.api.http;
 
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.tls.ClientTls;
 
 /**
  * Requests with an end: the time-out of {@link HttpRequest} is over when the header of an answer is there, and a server that
@@ -18,6 +23,34 @@ import java.util.concurrent.TimeUnit;
  */
 public final class HttpCalls {
     private HttpCalls() {}
+
+    /** Begins an HTTP/1.1 client that can send to any {@link #url}. For HTTPS, give it a context from {@link ClientTls}. */
+    public static HttpClient.Builder client() {
+        AliasedRequests.allowHostHeader();
+        return HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+    }
+
+    /**
+     * Parses an HTTP or HTTPS URL for {@link #send}. Its host may be a {@link HostAlias}.
+     *
+     * @throws IllegalArgumentException if it is none; the message does not quote it
+     */
+    public static URI url(String text) {
+        String expected = "it must be an http:// or https:// URL with a host, and a port from 1 to 65535 if it has one";
+        String[] parts = text.strip().split("://", 2);
+        if (parts.length < 2 || !parts[0].matches("(?i)https?")) {
+            throw new IllegalArgumentException(expected);
+        }
+        try {
+            URI url = new URI(HostAlias.inUrl(parts[0].toLowerCase(Locale.ROOT) + "://" + parts[1]));
+            if (url.getHost() == null || url.getPort() == 0 || url.getPort() > 65_535) {
+                throw new IllegalArgumentException(expected);
+            }
+            return url;
+        } catch (URISyntaxException e) {
+            throw new IllegalArgumentException(expected + " (" + e.getReason() + ")");
+        }
+    }
 
     /**
      * Sends a request.
@@ -45,9 +78,28 @@ public final class HttpCalls {
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(e);
         }
-        // only this future, not one that depends on it, takes the exchange along when it is cancelled
-        CompletableFuture<HttpResponse<byte[]>> exchange =
-                client.sendAsync(request, header -> new LimitedBody(bodyMaxBytes));
+        answer.whenComplete((response, failure) -> deadline.cancel(false));
+        HttpResponse.BodyHandler<byte[]> body = header -> new LimitedBody(bodyMaxBytes);
+        String host = request.uri().getHost();
+        if (HostAlias.reveal(host).equals(host)) {
+            link(client.sendAsync(request, body), answer);
+        } else {
+            // the lookup blocks; the JDK runs its own on the same executor
+            CompletableFuture.runAsync(
+                    () -> {
+                        try {
+                            link(AliasedRequests.send(client, request, body), answer);
+                        } catch (UnknownHostException | RuntimeException e) {
+                            answer.completeExceptionally(e);
+                        }
+                    },
+                    client.executor().orElse(task -> new Thread(task, "rmqtt-lookup").start()));
+        }
+        return answer;
+    }
+
+    /** Only the future of the exchange itself, not one that depends on it, aborts the exchange when it is cancelled. */
+    private static <T> void link(CompletableFuture<T> exchange, CompletableFuture<T> answer) {
         exchange.whenComplete((response, failure) -> {
             if (failure == null) {
                 answer.complete(response);
@@ -55,11 +107,7 @@ public final class HttpCalls {
                 answer.completeExceptionally(plain(failure));
             }
         });
-        answer.whenComplete((response, failure) -> {
-            deadline.cancel(false);
-            exchange.cancel(true);
-        });
-        return answer;
+        answer.whenComplete((response, failure) -> exchange.cancel(true));
     }
 
     private static Throwable plain(Throwable failure) {

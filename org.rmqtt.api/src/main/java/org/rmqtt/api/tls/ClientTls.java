@@ -29,6 +29,17 @@ public final class ClientTls {
         return context(authorities, false, own);
     }
 
+    /** Makes a context that trusts what a trust manager does, and shows no certificate. */
+    public static SSLContext context(X509ExtendedTrustManager trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new NamedServerTrust(trust, false)}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalArgumentException("the certificates cannot be used: " + e.getMessage(), e);
+        }
+    }
+
     /** The same, but the certificates of the JDK are trusted, too, and the name of the server is always checked. */
     public static SSLContext contextWithPublicRoots(Path authorities, KeyMaterial own) {
         return context(authorities, true, own);
@@ -62,11 +73,9 @@ public final class ClientTls {
             SSLContext context = SSLContext.getInstance("TLS");
             context.init(
                     keys.getKeyManagers(),
-                    withPublic
-                            ? new TrustManager[] {
-                                new NamedServerTrust((X509ExtendedTrustManager) trust.getTrustManagers()[0])
-                            }
-                            : trust.getTrustManagers(),
+                    new TrustManager[] {
+                        new NamedServerTrust((X509ExtendedTrustManager) trust.getTrustManagers()[0], withPublic)
+                    },
                     null);
             return context;
         } catch (GeneralSecurityException | IOException e) {

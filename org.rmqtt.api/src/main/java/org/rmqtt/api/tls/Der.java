@@ -1,6 +1,10 @@
 package org.rmqtt.api.tls;
 
 import java.io.ByteArrayOutputStream;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
 
 /** As much of DER as it takes to tell files apart and to wrap keys. Stateless. */
 final class Der {
@@ -13,6 +17,52 @@ final class Der {
     static final String PKCS12 = "PKCS12";
 
     private Der() {}
+
+    /** A tag and its content. */
+    record Value(int tag, byte[] content) {
+        /** The first value in some bytes. */
+        static Value of(byte[] der) {
+            return new Value(0, der).parts().get(0);
+        }
+
+        /** The values that one is made of. */
+        List<Value> parts() {
+            List<Value> parts = new ArrayList<>();
+            for (int at = 0; at < content.length; ) {
+                int length = content[at + 1] & 0xFF;
+                int start = at + 2;
+                if (length >= 0x80) {
+                    int end = start + (length & 0x7F);
+                    for (length = 0; start < end; start++) {
+                        length = length << 8 | content[start] & 0xFF;
+                    }
+                }
+                Objects.checkFromIndexSize(start, length, content.length);
+                parts.add(new Value(content[at], Arrays.copyOfRange(content, start, start + length)));
+                at = start + length;
+            }
+            return parts;
+        }
+
+        /** An object identifier with dots. */
+        String identifier() {
+            StringBuilder text = new StringBuilder();
+            long number = 0;
+            for (byte next : content) {
+                number = number << 7 | next & 0x7F;
+                if (next >= 0) {
+                    if (text.isEmpty()) {
+                        long first = Math.min(2, number / 40);
+                        text.append(first);
+                        number -= first * 40;
+                    }
+                    text.append('.').append(number);
+                    number = 0;
+                }
+            }
+            return text.toString();
+        }
+    }
 
     /** What PEM would call a sequence, by how it begins. */
     static String kind(byte[] der) {

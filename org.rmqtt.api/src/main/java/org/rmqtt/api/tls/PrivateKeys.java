@@ -1,10 +1,7 @@
 package org.rmqtt.api.tls;
 
-import java.io.IOException;
-import java.security.AlgorithmParameters;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
-import java.security.NoSuchAlgorithmException;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.Signature;
@@ -13,11 +10,6 @@ import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
 import java.util.List;
-import javax.crypto.Cipher;
-import javax.crypto.EncryptedPrivateKeyInfo;
-import javax.crypto.SecretKey;
-import javax.crypto.SecretKeyFactory;
-import javax.crypto.spec.PBEKeySpec;
 
 /**
  * Reads private keys. The JDK knows PKCS#8 only, so the older forms of RSA (PKCS#1) and EC keys
@@ -37,8 +29,6 @@ final class PrivateKeys {
     /** The object identifier of EC keys. */
     private static final byte[] EC = {6, 7, 0x2A, (byte) 0x86, 0x48, (byte) 0xCE, 0x3D, 2, 1};
 
-    private static final String PBES2 = "1.2.840.113549.1.5.13";
-
     private PrivateKeys() {}
 
     /**
@@ -49,44 +39,18 @@ final class PrivateKeys {
      *     key
      */
     static PrivateKey read(KeyFile.Block block, String password) throws GeneralSecurityException {
-        if (block.header().contains("ENCRYPTED")) {
-            throw new InvalidKeySpecException("the private key has a password in OpenSSL's old form;"
-                    + " openssl pkcs8 -topk8 makes a file of it that can be read");
-        }
-        byte[] der = block.content();
+        boolean isEncrypted =
+                block.header().contains("ENCRYPTED") || block.type().equals("ENCRYPTED PRIVATE KEY");
+        byte[] der = isEncrypted ? EncryptedKeys.decrypt(block, password) : block.content();
         return switch (block.type()) {
-            case "PRIVATE KEY" -> decode(der);
+            case "PRIVATE KEY", "ENCRYPTED PRIVATE KEY" -> decode(der);
             case "RSA PRIVATE KEY" -> decode(wrap(RSA, der));
             case "EC PRIVATE KEY" -> decode(wrap(Der.value(Der.SEQUENCE, EC, curve(der)), der));
-            case "ENCRYPTED PRIVATE KEY" -> decode(decrypt(der, password));
+
             default ->
                 throw new InvalidKeySpecException("the key is an " + block.type()
                         + ", which TLS does not use; openssl pkcs8 -topk8 makes PKCS#8 of most others");
         };
-    }
-
-    private static byte[] decrypt(byte[] der, String password) throws GeneralSecurityException {
-        if (password.isEmpty()) {
-            throw new InvalidKeySpecException("the private key has a password, and none is given");
-        }
-        try {
-            EncryptedPrivateKeyInfo info = new EncryptedPrivateKeyInfo(der);
-            AlgorithmParameters parameters = info.getAlgParameters();
-            // of the usual scheme, PBES2, the parameters name the ciphers
-            String algorithm =
-                    info.getAlgName().equals("PBES2") || info.getAlgName().equals(PBES2)
-                            ? parameters.toString()
-                            : info.getAlgName();
-            SecretKey secret =
-                    SecretKeyFactory.getInstance(algorithm).generateSecret(new PBEKeySpec(password.toCharArray()));
-            Cipher cipher = Cipher.getInstance(algorithm);
-            cipher.init(Cipher.DECRYPT_MODE, secret, parameters);
-            return info.getKeySpec(cipher).getEncoded();
-        } catch (NoSuchAlgorithmException e) {
-            throw new InvalidKeySpecException("the private key is encrypted in a way that Java does not know", e);
-        } catch (IOException | GeneralSecurityException e) {
-            throw new InvalidKeySpecException("the private key has another password than the one given", e);
-        }
     }
 
     /** Whether a private key is that of a public one, by a signature where the numbers do not show it. */

@@ -39,6 +39,11 @@ class KeyMaterialTest {
         "server.crt, pkcs1.key",
         "server.crt, pkcs8.key",
         "server.crt, encrypted.key",
+        "server.crt, des3.key",
+        "server.crt, aes192.der",
+        "server.crt, pbes1.key",
+        "server.crt, old-encrypted.key",
+        "server.crt, old-des3.key",
         "server.crt, pkcs1.der",
         "server.der, pkcs1.key",
         "server.p7b, pkcs1.key",
@@ -92,7 +97,7 @@ class KeyMaterialTest {
         "server.crt, make.sh, 'make.sh is not a private key: it has no PEM, DER or PKCS#12 in it'",
         "authority.crt, pkcs8.key, pkcs8.key does not belong to the certificate in ",
         "server.crt, encrypted.key, 'encrypted.key: the private key has a password, and none is given'",
-        "server.crt, old-encrypted.key, 'old-encrypted.key: the private key has a password in OpenSSL''s old form; openssl'",
+        "server.crt, old-encrypted.key, 'old-encrypted.key: the private key has a password, and none is given'",
         "server.p12, server.p12, server.p12 needs its password",
         "server.crt, none, none cannot be read: there is no such file",
     })
@@ -138,5 +143,16 @@ class KeyMaterialTest {
                 .singleElement()
                 .asString()
                 .endsWith("is not valid before " + from);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "des3.key, wrong, another password",
+        "old-des3.key, wrong, another password",
+        "scrypt.key, secret, scrypt"
+    })
+    void tellsAWrongPasswordFromAnUnsupportedAlgorithm(String key, String password, String cause) {
+        assertThatThrownBy(() -> KeyMaterial.read(file("server.crt"), file(key), password))
+                .hasMessageContaining(cause);
     }
 }

@@ -18,3 +18,8 @@ openssl rsa -in pkcs1.key -pubout -out public.pem
 openssl crl2pkcs7 -nocrl -certfile server.crt -certfile authority.crt -out server.p7b
 openssl genpkey -algorithm ed25519 -out ed25519.key
 openssl req -x509 -new -key ed25519.key -days $days -subj "/CN=edwards" -out ed25519.crt
+openssl pkcs8 -topk8 -in pkcs1.key -v2 des3 -passout pass:secret -out des3.key # as openssl req -newkey does
+openssl pkcs8 -topk8 -in pkcs1.key -v2 aes192 -v2prf hmacWithSHA1 -passout pass:secret -outform DER -out aes192.der
+openssl pkcs8 -topk8 -in pkcs1.key -v1 PBE-SHA1-3DES -passout pass:secret -out pbes1.key
+openssl pkcs8 -topk8 -in pkcs1.key -scrypt -passout pass:secret -out scrypt.key
+openssl rsa -in pkcs1.key -traditional -des3 -passout pass:secret -out old-des3.key

@@ -24,6 +24,7 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
@@ -76,8 +77,7 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
     void modified(Map<String, Object> properties) {
         services.configure(() -> {
             HttpConfig config = new Settings(PID).as(HttpConfig.class, properties);
-            HttpClient http = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
+            HttpClient http = HttpCalls.client()
                     .executor(exchanges)
                     .connectTimeout(ConfigValues.parseDuration(config.http__timeout()))
                     .sslContext(tls(config))

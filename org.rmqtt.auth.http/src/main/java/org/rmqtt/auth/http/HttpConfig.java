@@ -12,7 +12,7 @@ import org.rmqtt.api.config.Takes;
 @interface HttpConfig {
     /** Asked about each CONNECT. */
     @AttributeDefinition(name = "http_auth_req.url", description = "Asked about each CONNECT.", required = false)
-    @Takes
+    @Takes(schemes = {"http", "https"})
     String http__auth__req_url() default "";
 
     /** With get the parameters are in the query. */
@@ -25,7 +25,7 @@ import org.rmqtt.api.config.Takes;
             name = "http_acl_req.url",
             description = "Asked about each PUBLISH and subscription.",
             required = false)
-    @Takes
+    @Takes(schemes = {"http", "https"})
     String http__acl__req_url() default "";
 
     /** With get the parameters are in the query. */

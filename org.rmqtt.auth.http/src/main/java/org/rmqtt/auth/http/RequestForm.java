@@ -15,6 +15,8 @@ import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
+import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.support.Template;
 
@@ -38,7 +40,7 @@ final class RequestForm {
     RequestForm(String table, String address, String method, Map<String, Object> properties) {
         this.method = method.toUpperCase(Locale.ROOT);
         try {
-            url = URI.create(address.strip().replaceFirst("#.*", ""));
+            url = HttpCalls.url(address.replaceFirst("#.*", ""));
             common = HttpRequest.newBuilder(url);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(
@@ -99,7 +101,7 @@ final class RequestForm {
     /** Without what may be secret. */
     @Override
     public String toString() {
-        return url.getScheme() + "://" + url.getHost() + (url.getPort() < 0 ? "" : ":" + url.getPort())
-                + url.getRawPath();
+        return url.getScheme() + "://" + HostAlias.reveal(url.getHost())
+                + (url.getPort() < 0 ? "" : ":" + url.getPort()) + url.getRawPath();
     }
 }

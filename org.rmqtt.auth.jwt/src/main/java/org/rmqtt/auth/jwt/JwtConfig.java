@@ -49,7 +49,7 @@ import org.rmqtt.api.config.Takes;
             name = "jwks",
             description = "The URL or file of a JSON Web Key Set, in place of the four keys above.",
             required = false)
-    @Takes
+    @Takes(schemes = {"http", "https", ""})
     String jwks() default "";
 
     /** How often the URL is read; an unknown key id has it read at once. */

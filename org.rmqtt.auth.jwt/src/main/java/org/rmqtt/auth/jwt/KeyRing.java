@@ -2,7 +2,6 @@ package org.rmqtt.auth.jwt;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -21,6 +20,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jose4j.jwk.JsonWebKey;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.config.toml.FileText;
@@ -73,14 +73,13 @@ final class KeyRing implements AutoCloseable {
     static KeyRing of(JwtConfig config, Function<String, Path> files, ScheduledExecutorService thread) {
         if (config.jwks().matches("(?i)https?://.*")) {
             HttpRequest request =
-                    HttpRequest.newBuilder(URI.create(config.jwks())).build();
-            HttpClient http = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
+                    HttpRequest.newBuilder(HttpCalls.url(config.jwks())).build();
+            HttpClient http = HttpCalls.client()
                     .connectTimeout(TIMEOUT)
                     .sslContext(ClientTls.context(files.apply(config.tls_ca()), null))
                     .build();
             return new KeyRing(
-                    "jwks at " + request.uri().getHost(),
+                    "jwks at " + HostAlias.reveal(request.uri().getHost()),
                     () -> HttpCalls.send(http, request, TIMEOUT, MAX_BYTES + 1, thread)
                             .thenApply(KeyRing::body),
                     json -> KeyFormats.set(json, false),

@@ -28,6 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.http.HostAlias;
 
 /** Builds servers and channels on the session loops. */
 final class Transports {
@@ -137,7 +138,7 @@ final class Transports {
     @SuppressWarnings("deprecation")
     ManagedChannel channel(String address, EventLoop loop, NameLookups lookups) {
         HostPort to = HostPort.of(address);
-        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(to.host(), to.port())
+        NettyChannelBuilder builder = NettyChannelBuilder.forAddress(HostAlias.of(to.host()), to.port())
                 .eventLoopGroup(loop)
                 .channelType(clientType)
                 .directExecutor()

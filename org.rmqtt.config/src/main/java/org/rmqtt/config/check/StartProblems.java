@@ -9,7 +9,9 @@ import java.util.Set;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.api.tls.TlsAlgorithms;
 import org.rmqtt.config.key.BridgeKeys;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Nearest;
@@ -46,12 +48,20 @@ final class StartProblems {
                 problems.certificate(keys);
             }
         });
+        if (text(problems.of("rmqtt-opentelemetry"), "endpoint").matches("(?s).*[@?#].*")) {
+            problems.error(
+                    "rmqtt-opentelemetry: endpoint must not have credentials, a query or a fragment; credentials go into headers");
+        }
         problems.http();
         return problems.found;
     }
 
     private static String text(Map<String, Object> keys, String key) {
         return keys.getOrDefault(key, "").toString();
+    }
+
+    private static List<String> texts(Map<String, Object> keys, String key) {
+        return List.of((String[]) new ValueType.Texts().convert(keys.getOrDefault(key, "")));
     }
 
     private Map<String, Object> of(String plugin) {
@@ -70,6 +80,7 @@ final class StartProblems {
     private void certificate(Map<String, Object> keys) {
         String name = "listener." + keys.get("name");
         try {
+            TlsAlgorithms.of(texts(keys, "tls_versions"), texts(keys, "ciphers"));
             KeyMaterial.read(Path.of(text(keys, "cert")), Path.of(text(keys, "key")), text(keys, "key_password"))
                     .warnings(Instant.now())
                     .forEach(warning -> found.add(new Problem(Problem.Severity.WARNING, name + ": " + warning)));
@@ -90,6 +101,12 @@ final class StartProblems {
                         .get(node);
                 if (own == null) {
                     error(plugin + ": " + list + " does not have this node, " + node);
+                }
+                if (!text(keys, "tls.certificate").isEmpty()
+                        && texts(keys, list).stream().anyMatch(address -> address.contains("_"))) {
+                    error(
+                            plugin + ": " + list
+                                    + ": TLS between nodes cannot check a host name with _; give the node another name or an alias");
                 }
                 isOpen |= own != null
                         && !isLoopback(own)

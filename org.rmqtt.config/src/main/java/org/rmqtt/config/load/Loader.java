@@ -44,6 +44,9 @@ public final class Loader {
 
     /** Those with an address, a wrong one too. */
     private final Set<String> addressed = new HashSet<>();
+
+    /** Where each listener sets {@code max_mqueue_len} last. */
+    private final Map<String, Where> queueLengths = new LinkedHashMap<>();
     /** Where the keys of each plug-in stand. */
     private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
@@ -162,6 +165,8 @@ public final class Loader {
                 take(pid, key, path, raw, source, where);
                 if (key.name().equals("addr")) {
                     addressed.add(name);
+                } else if (key.name().equals("max_mqueue_len")) {
+                    queueLengths.put(name, where);
                 }
             }
         }
@@ -175,7 +180,9 @@ public final class Loader {
         try {
             put(pid, key.name(), key.type().convert(raw), source);
         } catch (IllegalArgumentException e) {
-            Object shown = KeyCatalog.isSecret(path) ? "..." : raw;
+            // a URL may carry credentials
+            Object shown =
+                    KeyCatalog.isSecret(path, raw) || String.valueOf(raw).matches("(?s).*://.*[@?].*") ? "..." : raw;
             findings.add(Severity.ERROR, where, path + " = " + shown + ": " + e.getMessage());
         }
     }
@@ -381,6 +388,14 @@ public final class Loader {
             findings.add(Severity.INFO, where, "listener." + name + " stays closed: it has no cert and key yet");
             values.remove(pid);
             return;
+        }
+        Value queueLength = properties.get("max_mqueue_len");
+        if (queueLength != null && queueLength.value().equals(0)) {
+            findings.add(
+                    Severity.WARNING,
+                    queueLengths.get(name),
+                    "listener." + name
+                            + ".max_mqueue_len = 0 does not mean unlimited: nothing is queued, so acknowledged messages for offline or slow clients are dropped");
         }
         boolean enabled = !properties.containsKey("enable")
                 || Boolean.TRUE.equals(properties.get("enable").value());

@@ -36,8 +36,11 @@ import org.slf4j.LoggerFactory;
  * Keeps files and Config Admin the same, both ways. It alone watches the files. An edit that is wrong leaves the old
  * configuration in force; a wrong file at the start ends the process with code 1. All work is done on one thread.
  */
-@Component(immediate = true, service = ConfigurationListener.class)
-public final class ConfigSync implements ConfigurationListener {
+@Component(
+        immediate = true,
+        service = {ConfigurationListener.class, Runnable.class},
+        property = "rmqtt.reload=configuration")
+public final class ConfigSync implements ConfigurationListener, Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigSync.class);
     private static final long POLL_MILLIS = 250;
     private static final String OVERRIDE_PREFIX = "rmqtt.override.";
@@ -51,8 +54,10 @@ public final class ConfigSync implements ConfigurationListener {
     private final Installer installer;
     private final WriteBack writeBack;
     private final HttpKeystore keystore;
+    private final HttpPortWatch httpPort;
     private final ScheduledExecutorService thread;
     private final AtomicBoolean installs = new AtomicBoolean();
+    private final AtomicBoolean isReloadDue = new AtomicBoolean();
     private final FrameworkListener starting = this::frameworkChanged;
 
     // confined to the thread
@@ -73,6 +78,7 @@ public final class ConfigSync implements ConfigurationListener {
         installer = new Installer(admin, new Defaults(context));
         writeBack = new WriteBack(files, catalog);
         keystore = new HttpKeystore(data);
+        httpPort = new HttpPortWatch(context);
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread worker = new Thread(task, "rmqtt-config");
             worker.setDaemon(true);
@@ -170,13 +176,25 @@ public final class ConfigSync implements ConfigurationListener {
         }
     }
 
+    /** On SIGHUP. The next poll reloads, since it can tell an edit from a file that is still being written. */
+    @Override
+    public void run() {
+        isReloadDue.set(true);
+    }
+
     private void poll() {
         try {
             Optional<Map<Path, FileText>> edit = watch.look(files.texts());
             if (edit.isPresent()) {
-                reload(edit.get());
+                reload(edit.get(), "the edited configuration is taken over");
+            } else if (isReloadDue.getAndSet(false)) {
+                reload(watch.inForce(), "Reloaded the configuration");
             } else {
                 renewKeystore();
+            }
+            if (httpPort.isRetryDue(loaded.properties().get(HttpPortWatch.PID))) {
+                LOG.info("The HTTP port has become free; starting the HTTP server");
+                installer.touch(HttpPortWatch.PID);
             }
             trouble = "";
             saidTrouble = "";
@@ -202,7 +220,7 @@ public final class ConfigSync implements ConfigurationListener {
         }
     }
 
-    private void reload(Map<Path, FileText> texts) throws IOException {
+    private void reload(Map<Path, FileText> texts, String done) throws IOException {
         Loaded fresh;
         try {
             fresh = Loader.load(files.sources(texts), catalog);
@@ -224,7 +242,7 @@ public final class ConfigSync implements ConfigurationListener {
         }
         loaded = fresh;
         installer.install(wanted);
-        LOG.info("the edited configuration is taken over");
+        LOG.info(done);
     }
 
     @Override

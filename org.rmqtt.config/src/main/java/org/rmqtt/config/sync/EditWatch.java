@@ -91,6 +91,11 @@ final class EditWatch {
         return text.chars().allMatch(c -> c <= ' ');
     }
 
+    /** The files as of the last edit. */
+    Map<Path, FileText> inForce() {
+        return Map.copyOf(inForce);
+    }
+
     /** Whether a file is empty whose former text is in force. */
     boolean isHeld(Path path) {
         return known.containsKey(path) && !known.get(path).equals(inForce.get(path));

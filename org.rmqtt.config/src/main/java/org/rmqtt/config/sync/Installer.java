@@ -47,6 +47,13 @@ final class Installer {
         }
     }
 
+    /** Makes the reader of a configuration see a change, although no setting changes. */
+    void touch(String pid) throws IOException {
+        Hashtable<String, Object> properties = new Hashtable<>(installed.get(pid));
+        properties.put("felix.touched", System.nanoTime());
+        configuration(pid).update(properties);
+    }
+
     private Configuration configuration(String pid) throws IOException {
         int tilde = pid.indexOf('~');
         return tilde < 0

@@ -36,6 +36,10 @@ public final class PromptGrpc implements RpcType {
     /** So many entries do not wait for the acknowledgement of those before. */
     public static final int ENOUGH_ENTRIES = 16;
 
+    static {
+        UnderscoreNames.register();
+    }
+
     /** For Ratis. */
     public PromptGrpc() {}
 

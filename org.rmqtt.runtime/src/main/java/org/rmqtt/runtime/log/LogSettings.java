@@ -33,11 +33,12 @@ import org.slf4j.LoggerFactory;
 /** RMQTT's section {@code log}, applied to Logback. All keys are live. */
 @Component(
         name = "org.rmqtt.log",
-        service = {},
+        service = Runnable.class,
+        property = "rmqtt.reload=log",
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = LogSettings.Config.class)
-public final class LogSettings {
+public final class LogSettings implements Runnable {
     private static final ValueType LEVEL = new ValueType.OneOf("trace", "debug", "info", "warn", "error", "off");
     private static final Settings CHECK = new Settings("org.rmqtt.log");
     private static final String NODE = "node";
@@ -111,6 +112,7 @@ public final class LogSettings {
 
     private final BundleContext context;
     private Set<String> own = Set.of();
+    private Map<String, Object> inForce = Map.of();
 
     /** Applies the settings. */
     @Activate
@@ -124,10 +126,17 @@ public final class LogSettings {
         take(properties, org.slf4j.event.Level.INFO);
     }
 
-    private void take(Map<String, Object> properties, org.slf4j.event.Level said) {
+    /** On SIGHUP: reopens the file, which logrotate may have moved. */
+    @Override
+    public synchronized void run() {
+        take(inForce, org.slf4j.event.Level.DEBUG);
+    }
+
+    private synchronized void take(Map<String, Object> properties, org.slf4j.event.Level said) {
         try {
             Config config = CHECK.as(Config.class, properties);
             Checked settings = Checked.of(config);
+            inForce = properties;
             if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
                 apply(logback, config, settings);
                 LoggerFactory.getLogger(LogSettings.class)

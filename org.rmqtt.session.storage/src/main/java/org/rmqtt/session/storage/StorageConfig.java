@@ -55,7 +55,9 @@ public @interface StorageConfig {
             name = "Redis server",
             description = "redis://user:password@host:port/database, or rediss:// for TLS. Counts when the plug-in is"
                     + " started again.")
-    @Takes(change = "plug-in")
+    @Takes(
+            change = "plug-in",
+            schemes = {"redis", "rediss"})
     String storage_redis_url() default "redis://127.0.0.1:6379/";
 
     /** Its keys. */
@@ -70,7 +72,9 @@ public @interface StorageConfig {
     @AttributeDefinition(
             name = "Redis Cluster",
             description = "Some of its servers, each written as above. Counts when the plug-in is started again.")
-    @Takes(change = "plug-in")
+    @Takes(
+            change = "plug-in",
+            schemes = {"redis", "rediss"})
     String[] storage_redis$_$cluster_urls() default {};
 
     /** Its keys. */

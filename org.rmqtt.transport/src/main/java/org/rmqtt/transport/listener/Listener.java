@@ -85,6 +85,7 @@ final class Listener implements ListenerInfo {
             server = bind(settings);
         } catch (IllegalStateException e) {
             closeUnused(terms.certificates(), null);
+            terms = new Terms(settings, null);
             trouble = e.getMessage();
             throw e;
         }
@@ -119,6 +120,12 @@ final class Listener implements ListenerInfo {
         closeUnused(old.certificates(), fresh.certificates());
         trouble = "";
         LOG.info("listener {}: new settings for new connections", next.name());
+    }
+
+    void reloadCertificate() {
+        if (terms.certificates() != null) {
+            terms.certificates().reload();
+        }
     }
 
     private void listen(Terms old, Terms fresh) {
@@ -225,6 +232,15 @@ final class Listener implements ListenerInfo {
 
     private Channel udp(ListenerSettings.Socket socket) {
         closeUdp(address -> address.getPort() == socket.address().getPort());
+        Channel channel = udpSocket(socket);
+        if (socket.address().getAddress().isAnyLocalAddress()) {
+            ServerChannels.reportDestinations(channel, loops.mechanism());
+            channel.pipeline().addFirst(new AddressSockets(() -> udpSocket(socket)));
+        }
+        return channel;
+    }
+
+    private Channel udpSocket(ListenerSettings.Socket socket) {
         Channel channel = ServerChannels.datagrams(loops.mechanism());
         channel.config().setOption(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES);
         channel.config().setOption(ChannelOption.SO_SNDBUF, UDP_BUFFER_BYTES);
@@ -250,6 +266,10 @@ final class Listener implements ListenerInfo {
     private void unbind(Channel channel) {
         QuicServer served = channel == null ? null : quic.get(channel);
         if (served != null) {
+            AddressSockets others = channel.pipeline().get(AddressSockets.class);
+            if (others != null) {
+                others.retire().forEach(this::unbind);
+            }
             served.retire();
         } else if (channel != null) {
             channel.close().awaitUninterruptibly();

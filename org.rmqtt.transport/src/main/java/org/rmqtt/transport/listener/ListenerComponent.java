@@ -26,17 +26,20 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = ListenerComponent.PID,
-        service = ListenerInfo.class,
+        service = {ListenerInfo.class, Runnable.class},
+        property = "rmqtt.reload=listener",
         immediate = true,
         configurationPid = ListenerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = ListenerConfig.class, factory = true)
-public final class ListenerComponent implements ListenerInfo {
+public final class ListenerComponent implements ListenerInfo, Runnable {
     /** The factory PID; the name behind the tilde is the name of the listener. */
     public static final String PID = "org.rmqtt.transport.listener";
 
     private static final Logger LOG = LoggerFactory.getLogger(ListenerComponent.class);
     static final Duration CERTIFICATE_INTERVAL = Duration.ofSeconds(2);
+    private static final long FIRST_RETRY_MILLIS = 100;
+    private static final long MAX_RETRY_MILLIS = 5000;
     private static final String SERVICE_PID = "service.pid";
 
     private final String pid;
@@ -48,9 +51,14 @@ public final class ListenerComponent implements ListenerInfo {
 
     private volatile String refusal = "";
 
+    // guarded by this
+    private Map<String, Object> wanted;
+    private Thread retrier;
+    private boolean isEnded;
+
     /**
      * Begins to listen. A listener whose configuration is wrong, whose address cannot be bound or whose certificate cannot be
-     * read stays closed, says so and opens with the next change of its configuration; the others are not touched.
+     * read stays closed, says so and tries again with backoff; the others are not touched.
      */
     @Activate
     public ListenerComponent(
@@ -61,19 +69,63 @@ public final class ListenerComponent implements ListenerInfo {
         pid = properties.getOrDefault(SERVICE_PID, PID).toString();
         this.loops = loops;
         this.gate = gate;
-        begin(properties);
+        modified(properties);
     }
 
-    private void begin(Map<String, Object> properties) {
+    @Modified
+    synchronized void modified(Map<String, Object> properties) {
+        wanted = properties;
+        String failure = apply();
+        if (failure != null && boundAddress() != null) {
+            LOG.error("{}; the settings before stay in force", failure);
+        } else if (failure != null) {
+            LOG.error("listener {} stays closed: {}", name(), failure);
+            if (retrier == null) {
+                retrier = new Thread(this::retry, "rmqtt-listen-" + name());
+                retrier.setDaemon(true);
+                retrier.start();
+            }
+        }
+    }
+
+    /** Returns why the wanted configuration is not in force, or null. */
+    private String apply() {
         try {
-            listener = new Listener(ListenerSettingsParser.parse(pid, properties), loops, gate, CERTIFICATE_INTERVAL);
-            refusal = "";
-            listener.open();
-        } catch (IllegalArgumentException e) {
-            refusal = isSwitchedOff(properties) ? "" : e.getMessage();
-            LOG.error("listener {} stays closed: {}", name(), e.getMessage());
-        } catch (IllegalStateException e) {
-            LOG.error("listener {} stays closed: {}", name(), e.getMessage());
+            ListenerSettings settings = ListenerSettingsParser.parse(pid, wanted);
+            if (listener == null) {
+                listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL);
+                listener.open();
+            } else {
+                listener.modify(settings);
+            }
+            return null;
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            refusal = isSwitchedOff(wanted) ? "" : e.getMessage();
+            return e.getMessage();
+        }
+    }
+
+    /** The port may be held by a broker that is stopping, and the address or the certificate may not be there yet. */
+    private synchronized void retry() {
+        try {
+            long millis = FIRST_RETRY_MILLIS;
+            do {
+                wait(millis);
+                millis = Math.min(2 * millis, MAX_RETRY_MILLIS);
+            } while (!isEnded && boundAddress() == null && apply() != null);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } finally {
+            retrier = null;
+        }
+    }
+
+    /** On SIGHUP. */
+    @Override
+    public synchronized void run() {
+        notifyAll();
+        if (listener != null && !isEnded) {
+            listener.reloadCertificate();
         }
     }
 
@@ -85,21 +137,10 @@ public final class ListenerComponent implements ListenerInfo {
         }
     }
 
-    @Modified
-    void modified(Map<String, Object> properties) {
-        if (listener == null) {
-            begin(properties);
-            return;
-        }
-        try {
-            listener.modify(ListenerSettingsParser.parse(pid, properties));
-        } catch (IllegalArgumentException | IllegalStateException e) {
-            LOG.error("{}; the settings before stay in force", e.getMessage());
-        }
-    }
-
     @Deactivate
-    void deactivate() {
+    synchronized void deactivate() {
+        isEnded = true;
+        notifyAll();
         if (listener != null) {
             listener.close();
         }

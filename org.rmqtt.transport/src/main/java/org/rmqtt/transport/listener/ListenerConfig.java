@@ -185,6 +185,22 @@ import org.rmqtt.api.config.Takes;
     @Takes(change = NEW)
     String ticket__secret__file() default "";
 
+    /** The TLS versions that are offered. */
+    @AttributeDefinition(
+            name = "tls_versions",
+            description = "1.2, 1.3 or both; empty for both. For tls and wss.",
+            required = false)
+    @Takes(change = NEW)
+    String[] tls__versions() default {};
+
+    /** The cipher suites that are offered. */
+    @AttributeDefinition(
+            name = "ciphers",
+            description = "Cipher suites by their IANA or OpenSSL names; empty for the defaults. For tls and wss.",
+            required = false)
+    @Takes(change = NEW)
+    String[] ciphers() default {};
+
     /** Whether a client must show a certificate. */
     @AttributeDefinition(name = "cross_certificate", description = "Whether a client must show a certificate.")
     @Takes(change = NEW)

@@ -5,6 +5,7 @@ import static org.rmqtt.api.config.ConfigValues.parseDuration;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.rmqtt.api.config.ConfigValues;
@@ -12,6 +13,7 @@ import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.ConnectionPolicy.CertificateName;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.tls.TlsAlgorithms;
 import org.rmqtt.transport.tls.TlsSettings;
 
 /**
@@ -108,7 +110,8 @@ final class ListenerSettingsParser {
                 config.client__ca__certs().isBlank() ? null : Path.of(config.client__ca__certs()),
                 config.cross__certificate(),
                 config.collect__cert__info(),
-                config.ticket__secret__file().isBlank() ? null : Path.of(config.ticket__secret__file()));
+                config.ticket__secret__file().isBlank() ? null : Path.of(config.ticket__secret__file()),
+                TlsAlgorithms.of(List.of(config.tls__versions()), List.of(config.ciphers())));
     }
 
     private Path file(String key, String file) {

@@ -2,6 +2,7 @@ package org.rmqtt.transport.listener;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.epoll.EpollChannelOption;
 import io.netty.channel.epoll.EpollDatagramChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
@@ -42,7 +43,18 @@ final class ServerChannels {
         };
     }
 
+    /** Makes a UDP channel report the address that each datagram was sent to, where the mechanism can. */
+    static void reportDestinations(Channel channel, String mechanism) {
+        if (mechanism.equals("epoll")) {
+            Epoll.reportDestinations(channel);
+        }
+    }
+
     private static final class Epoll {
+        static void reportDestinations(Channel channel) {
+            channel.config().setOption(EpollChannelOption.IP_RECVORIGDSTADDR, true);
+        }
+
         static Channel datagrams() {
             return new EpollDatagramChannel();
         }

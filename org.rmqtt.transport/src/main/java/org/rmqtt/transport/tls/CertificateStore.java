@@ -100,7 +100,16 @@ public final class CertificateStore implements AutoCloseable {
         if (now.equals(seen) || !now.equals(fingerprint())) {
             return;
         }
-        seen = now;
+        load(now);
+    }
+
+    /** Reads the files again, whether or not they seem to have changed. */
+    public void reload() {
+        watcher.execute(() -> load(fingerprint()));
+    }
+
+    private void load(List<String> files) {
+        seen = files;
         try {
             context = read();
             LOG.info("listener {}: the certificate {} has been read again", listener, settings.certificate());

@@ -4,13 +4,11 @@ import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.security.auth.x500.X500Principal;
 import org.rmqtt.api.connection.ClientCertificate;
+import org.rmqtt.api.tls.SubjectNames;
 
 /** Reads the identity of a client from its TLS session. Stateless. */
 public final class ClientCertificates {
@@ -31,23 +29,10 @@ public final class ClientCertificates {
     private static ClientCertificate of(X509Certificate certificate, boolean withDetails) {
         String subject = certificate.getSubjectX500Principal().getName(X500Principal.RFC2253);
         return new ClientCertificate(
-                commonName(subject),
+                SubjectNames.commonName(certificate.getSubjectX500Principal()),
                 subject,
                 SubjectNames.of(certificate.getSubjectX500Principal()),
                 withDetails ? details(certificate) : Map.of());
-    }
-
-    private static String commonName(String subject) {
-        try {
-            for (Rdn part : new LdapName(subject).getRdns()) {
-                if (part.getType().equalsIgnoreCase("CN")) {
-                    return part.getValue().toString();
-                }
-            }
-        } catch (InvalidNameException e) {
-            // a principal prints names that can be parsed; if not, there is no common name
-        }
-        return null;
     }
 
     private static Map<String, String> details(X509Certificate certificate) {

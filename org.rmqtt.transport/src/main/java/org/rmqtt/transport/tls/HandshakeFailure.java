@@ -3,6 +3,9 @@ package org.rmqtt.transport.tls;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Map.Entry;
@@ -25,10 +28,10 @@ final class HandshakeFailure {
                     "certificate_verify_failed", "its certificate is not from an authority that this listener trusts"),
             Map.entry("path building failed", "its certificate is not from an authority that this listener trusts"),
             Map.entry("path validation failed", "its certificate is not valid"),
-            Map.entry("unsupported_protocol", "its version of TLS is too old; 1.2 is the least"),
+            Map.entry("unsupported_protocol", "its version of TLS is too old or not in tls_versions"),
             Map.entry("wrong_version_number", "it speaks no TLS"),
             Map.entry("http_request", "it speaks HTTP without TLS"),
-            Map.entry("not enabled or supported", "its version of TLS is too old; 1.2 is the least"),
+            Map.entry("not enabled or supported", "its version of TLS is too old or not in tls_versions"),
             Map.entry("no_shared_cipher", "it has no cipher that this listener has"),
             Map.entry("no cipher suites in common", "it has no cipher that this listener has"));
 
@@ -36,19 +39,35 @@ final class HandshakeFailure {
 
     /** The reason as the rest of a sentence about the client, or null if the client has simply gone. */
     static String reason(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+        String general = null;
+        Throwable deepest = failure;
+        for (Throwable cause = failure; cause != null; cause = next(cause)) {
             if (cause instanceof NotSslRecordException) {
                 return "it speaks no TLS";
             }
             if (cause instanceof SslHandshakeTimeoutException) {
                 return "its TLS handshake took too long";
             }
-            String known = known(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT));
-            if (known != null) {
-                return known;
+            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+                return "its certificate "
+                        + (cause instanceof CertificateExpiredException ? "has expired" : "is not valid yet") + " ("
+                        + cause.getMessage() + ")";
             }
+            general = general == null ? known(String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT)) : general;
+            deepest = cause.getMessage() == null ? deepest : cause;
         }
-        return isGone(failure) ? null : "its TLS handshake failed: " + failure.getMessage();
+        if (deepest instanceof GeneralSecurityException
+                && !String.valueOf(deepest.getMessage()).contains("unable to find valid")) {
+            return "its certificate is not valid: " + deepest.getMessage();
+        }
+        return general != null || isGone(failure) ? general : "its TLS handshake failed: " + deepest.getMessage();
+    }
+
+    /** With BoringSSL, the trust manager's verdict may be a suppressed exception. */
+    private static Throwable next(Throwable failure) {
+        return failure.getCause() != null || failure.getSuppressed().length == 0
+                ? failure.getCause()
+                : failure.getSuppressed()[0];
     }
 
     private static String known(String message) {

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Set;
 import javax.net.ssl.SSLException;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.api.tls.TlsAlgorithms;
 
 /** Builds the TLS context of a listener; BoringSSL where it is there, else the JDK. Stateless. */
 final class TlsContexts {
-    private static final String[] PROTOCOLS = {"TLSv1.3", "TLSv1.2"};
 
     /** With others, such as Ed25519, BoringSSL refuses each handshake as Netty sets it up; the JDK does not. */
     private static final Set<String> OF_BORINGSSL = Set.of("RSA", "EC");
@@ -33,7 +33,11 @@ final class TlsContexts {
                     settings.key() + " is a DSA key, which no client takes any more; RSA, EC and Ed25519 can be used");
         }
         List<X509Certificate> trusted = settings.trusted(own);
+        TlsAlgorithms offered = settings.algorithms();
+        // BoringSSL cannot restrict the suites of TLS 1.3
         boolean boring = OpenSsl.isAvailable()
+                && !offered.restrictsV13()
+                && offered.ciphers().stream().allMatch(OpenSsl::isCipherSuiteAvailable)
                 && OF_BORINGSSL.contains(algorithm)
                 && trusted.stream()
                         .map(X509Certificate::getPublicKey)
@@ -43,7 +47,8 @@ final class TlsContexts {
         try {
             SslContextBuilder builder = SslContextBuilder.forServer(own.key(), own.chain())
                     .sslProvider(boring ? SslProvider.OPENSSL : SslProvider.JDK)
-                    .protocols(PROTOCOLS);
+                    .protocols(offered.versions())
+                    .ciphers(offered.enabledCiphers());
             if (settings.requireClient()) {
                 builder.clientAuth(ClientAuth.REQUIRE).trustManager(trusted);
             }

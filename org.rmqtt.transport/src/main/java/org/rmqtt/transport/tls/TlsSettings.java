@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.api.tls.TlsAlgorithms;
 
 /**
  * The files of a TLS listener; see {@link org.rmqtt.api.tls.KeyMaterial} for what they may be.
@@ -15,6 +16,7 @@ import org.rmqtt.api.tls.KeyMaterial;
  * @param requireClient whether a client must show a certificate
  * @param collectDetails whether details of clients' certificates are kept
  * @param ticketSecret what the keys of session tickets stem from; null for keys of this listener alone
+ * @param algorithms the versions and cipher suites
  */
 public record TlsSettings(
         Path certificate,
@@ -23,7 +25,8 @@ public record TlsSettings(
         Path clientAuthorities,
         boolean requireClient,
         boolean collectDetails,
-        Path ticketSecret) {
+        Path ticketSecret,
+        TlsAlgorithms algorithms) {
     /** Reads who may issue the certificates of clients; nobody if they need none. */
     public List<X509Certificate> trusted(KeyMaterial own) {
         if (!requireClient) {

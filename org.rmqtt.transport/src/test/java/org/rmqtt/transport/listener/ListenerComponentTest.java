@@ -1,6 +1,7 @@
 package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.net.ServerSocket;
@@ -69,5 +70,16 @@ class ListenerComponentTest {
 
             assertThat(component.trouble()).contains(":" + second.getLocalPort());
         }
+    }
+
+    @Test
+    void opensOnceItsAddressIsFree() throws IOException {
+        try (ServerSocket previous = new ServerSocket(0)) {
+            open("addr", "127.0.0.1:" + previous.getLocalPort());
+            assertThat(component.boundAddress()).isNull();
+        }
+        until(
+                "the listener is open",
+                () -> component.boundAddress() != null && component.trouble().isEmpty());
     }
 }

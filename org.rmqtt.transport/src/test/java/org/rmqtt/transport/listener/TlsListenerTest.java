@@ -14,6 +14,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.X509Certificate;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 import org.junit.jupiter.api.BeforeEach;
@@ -197,5 +199,29 @@ class TlsListenerTest {
         assertThatThrownBy(() -> new Listening("kind", "tls", "cert", "/nowhere/cert.pem", "key", "/nowhere/key.pem"))
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining("/nowhere/cert.pem");
+    }
+
+    private static SSLSession handshake(SocketFactory sockets, Listening server, String protocol) throws IOException {
+        try (SSLSocket socket = (SSLSocket)
+                sockets.createSocket("127.0.0.1", server.listener.boundAddress().getPort())) {
+            socket.setEnabledProtocols(new String[] {protocol});
+            socket.startHandshake();
+            return socket.getSession();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1.2, ECDHE-ECDSA-CHACHA20-POLY1305, TLSv1.2, TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256, TLSv1.3",
+        "'', TLS_CHACHA20_POLY1305_SHA256, TLSv1.3, TLS_CHACHA20_POLY1305_SHA256, TLSv1.2"
+    })
+    void offersOnlyTheConfiguredVersionsAndCiphers(
+            String versions, String ciphers, String protocol, String suite, String other) throws Exception {
+        try (Listening server = new Listening(settings("tls_versions", versions, "ciphers", ciphers))) {
+            assertThat(handshake(certificates.sockets(null), server, protocol).getCipherSuite())
+                    .isEqualTo(suite);
+            assertThatThrownBy(() -> handshake(certificates.sockets(null), server, other))
+                    .isInstanceOf(IOException.class);
+        }
     }
 }

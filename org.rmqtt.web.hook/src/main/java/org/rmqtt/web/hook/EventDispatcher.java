@@ -18,9 +18,11 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.event.EventFields;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.operation.Alarm;
 import org.rmqtt.api.operation.AlarmListener;
+import org.rmqtt.api.tls.ClientTls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -49,10 +51,10 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
         // the deadlines of requests that are over do not wait for their time
         pool.setRemoveOnCancelPolicy(true);
         executor = pool;
-        client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
+        client = HttpCalls.client()
                 .executor(executor)
                 .connectTimeout(settings.httpTimeout())
+                .sslContext(ClientTls.context(null, null))
                 .build();
         update(settings);
     }
@@ -77,9 +79,9 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
     }
 
     private Target target(String url) {
-        URI uri = URI.create(url);
+        URI uri = HookSettings.url(url);
         Target.Surroundings surroundings = new Target.Surroundings(() -> settings, figures, executor);
-        if (uri.getScheme().equals("file")) {
+        if (uri.getScheme().equalsIgnoreCase("file")) {
             return new Target(url, new FileSender(Path.of(uri)), 1, FileSender.BATCH, surroundings);
         }
         return new Target(

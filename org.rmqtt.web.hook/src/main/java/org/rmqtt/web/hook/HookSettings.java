@@ -12,6 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.config.ValueType;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.Topics;
 
 /**
@@ -68,16 +70,9 @@ record HookSettings(
         return urls;
     }
 
-    private static URI url(String text) {
-        URI uri = URI.create(text);
-        String scheme = String.valueOf(uri.getScheme());
-        boolean http = (scheme.equals("http") || scheme.equals("https")) && uri.getHost() != null;
-        boolean file =
-                scheme.equals("file") && uri.getPath() != null && uri.getPath().length() > 1;
-        if (!http && !file) {
-            throw new IllegalArgumentException("it must be http://host…, https://host… or file:///path");
-        }
-        return uri;
+    static URI url(String text) {
+        new ValueType.Url(List.of("http", "https", "file"), true).convert(List.of(text));
+        return text.matches("(?is)file:.*") ? URI.create(text) : HttpCalls.url(text);
     }
 
     private static String filter(String text) {

@@ -30,9 +30,11 @@ public final class WebHook implements PluginFigures {
     private static final Logger LOG = LoggerFactory.getLogger(WebHook.class);
 
     /** How the keys of a rule begin: with a {@link HookEvent} and a number. */
-    private static final String RULE = "rule\\.(session_(created|terminated|subscribed|unsubscribed)"
+    private static final String EVENT = "rule\\.(session_(created|terminated|subscribed|unsubscribed)"
             + "|client_(connect|connack|connected|disconnected|subscribe|unsubscribe)"
-            + "|message_(publish|delivered|acked|dropped)|offline_message|alarm_(raised|cleared))\\.\\d{1,4}\\.";
+            + "|message_(publish|delivered|acked|dropped)|offline_message|alarm_(raised|cleared))";
+
+    private static final String RULE = EVENT + "\\.\\d{1,4}\\.";
 
     /** RMQTT's keys of {@code rmqtt-web-hook.toml}; rules are further properties, {@code rule.<event>.<number>.<part>}. */
     @ObjectClassDefinition(
@@ -42,7 +44,13 @@ public final class WebHook implements PluginFigures {
     @MoreKeys(
             families = {
                 @MoreKeys.Key(name = RULE + "action"),
-                @MoreKeys.Key(name = RULE + "(urls|topics)", type = String[].class)
+                // a list without tables is a key of its own
+                @MoreKeys.Key(name = EVENT, type = String[].class),
+                @MoreKeys.Key(name = RULE + "topics", type = String[].class),
+                @MoreKeys.Key(
+                        name = RULE + "urls",
+                        type = String[].class,
+                        takes = @Takes(schemes = {"http", "https", "file"}))
             },
             aliases = @MoreKeys.Alias(name = "http_urls", of = "urls"))
     public @interface Config {
@@ -50,7 +58,7 @@ public final class WebHook implements PluginFigures {
         @AttributeDefinition(
                 name = "URLs",
                 description = "http://, https:// or file:///path; for rules that have none of their own.")
-        @Takes
+        @Takes(schemes = {"http", "https", "file"})
         String[] urls() default {};
 
         /** How many threads. */

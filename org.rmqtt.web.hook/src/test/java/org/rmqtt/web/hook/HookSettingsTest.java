@@ -36,9 +36,9 @@ class HookSettingsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "urls, ftp://localhost/x, it must be http://host",
-        "urls, http:///x, it must be http://host",
-        "rule.client_connected.0.urls, file:///, it must be http://host",
+        "urls, ftp://localhost/x, it must be a list of URLs",
+        "urls, http:///x, it must be an http:// or https:// URL with a host",
+        "rule.client_connected.0.urls, file:///, it must be a list of URLs",
         "rule.message_publish.0.topics, a/#/b, it is no topic filter"
     })
     void aWrongValueIsNamedWithItsKey(String key, String value, String why) {

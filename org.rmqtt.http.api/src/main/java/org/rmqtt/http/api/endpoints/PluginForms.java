@@ -84,7 +84,9 @@ public record PluginForms(
     }
 
     private static JsonObject show(DeclaredKey key) {
-        boolean isList = key.type() instanceof ValueType.Texts || key.type() instanceof ValueType.Choices;
+        boolean isList = key.type() instanceof ValueType.Texts
+                || key.type() instanceof ValueType.Choices
+                || key.type() instanceof ValueType.Url url && url.isList();
         List<?> defaults = key.absent() instanceof List<?> some
                 ? some
                 : Stream.ofNullable(key.absent()).toList();

@@ -16,7 +16,7 @@ record RedisAddress(String host, int port, boolean isSecure, String user, String
     private static final int MOST_PORT = 65_535;
 
     private static final Pattern FORM = Pattern.compile(
-            "(rediss?)://(?:(?:([^:]*):)?(.*)@)?(\\[[0-9A-Fa-f:.%]+]|[^\\[\\]:/?#@]+)(?::(\\d{1,5}))?(?:/(\\d{0,6}))?");
+            "(?i)(rediss?)://(?:(?:([^:]*):)?(.*)@)?(\\[[0-9a-f:.]+(?:%[\\w.-]+)?]|[^\\[\\]:/?#@]+)(?::(\\d{1,5}))?(?:/(\\d{0,6}))?");
 
     /**
      * Reads what RMQTT takes: {@code redis://user:password@host:port/database}, or {@code rediss} for TLS.
@@ -34,7 +34,7 @@ record RedisAddress(String host, int port, boolean isSecure, String user, String
         return new RedisAddress(
                 parts.group(4).replaceAll("[\\[\\]]", ""),
                 port,
-                parts.group(1).equals("rediss"),
+                parts.group(1).equalsIgnoreCase("rediss"),
                 user == null || user.isEmpty() ? null : decode(user),
                 parts.group(3) == null ? null : decode(parts.group(3)),
                 parts.group(6) == null || parts.group(6).isEmpty() ? 0 : Integer.parseInt(parts.group(6)));

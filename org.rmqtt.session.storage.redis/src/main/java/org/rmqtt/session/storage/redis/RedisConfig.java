@@ -11,7 +11,9 @@ import org.rmqtt.api.config.Takes;
     String storage_type() default "disk";
 
     /** The server. */
-    @Takes(change = "plug-in")
+    @Takes(
+            change = "plug-in",
+            schemes = {"redis", "rediss"})
     String storage_redis_url() default "redis://127.0.0.1:6379/";
 
     /** What the names of all keys begin with. */
@@ -19,7 +21,9 @@ import org.rmqtt.api.config.Takes;
     String storage_redis_prefix() default "session-{node}";
 
     /** Some servers of the cluster. */
-    @Takes(change = "plug-in")
+    @Takes(
+            change = "plug-in",
+            schemes = {"redis", "rediss"})
     String[] storage_redis$_$cluster_urls() default {};
 
     /** What the names of all keys begin with. */

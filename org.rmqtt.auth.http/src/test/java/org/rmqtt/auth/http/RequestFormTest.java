@@ -1,0 +1,30 @@
+package org.rmqtt.auth.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.config.Settings;
+
+class RequestFormTest {
+    @ParameterizedTest
+    @CsvSource({
+        "http://u:secret@auth_service:9090/login?key=secret, http://auth_service:9090/login",
+        "HTTPS://Auth.Example./, https://Auth.Example./",
+        "'http://[::1]/a#b', 'http://[::1]/a'"
+    })
+    void acceptsEveryHostAndShowsNoSecret(String url, String shown) {
+        assertThat(new RequestForm("http_auth_req", url, "post", Map.of())).hasToString(shown);
+    }
+
+    @Test
+    void theSettingsRejectAUrlThatCouldNotBeUsed() {
+        assertThatThrownBy(() ->
+                        new Settings("pid").as(HttpConfig.class, Map.of("http_auth_req.url", "http://u:secret@a b/")))
+                .hasMessageContaining("http_auth_req.url")
+                .hasMessageNotContaining("secret");
+    }
+}
