@@ -81,6 +81,7 @@
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
     <jedis.version>8.0.2</jedis.version>
     <re2j.version>1.8</re2j.version>
+    <jackson.version>2.21.7</jackson.version>
     <jose4j.version>0.9.7</jose4j.version>
     <kafka.version>4.4.0</kafka.version>
     <jnats.version>2.26.2</jnats.version>

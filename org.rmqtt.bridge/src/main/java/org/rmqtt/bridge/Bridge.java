@@ -48,6 +48,7 @@ final class Bridge implements BridgeControl {
     private volatile boolean isEnding;
     private volatile long endNanos;
     private volatile boolean isOpening;
+    private volatile String warning = "";
     private CompletableFuture<Void> test = CompletableFuture.completedFuture(null);
 
     // of its thread
@@ -71,6 +72,7 @@ final class Bridge implements BridgeControl {
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
                 : runtime.feed(queue, outlet::offer);
+        site.setFeed(feed);
         flow(false);
         thread.start();
     }
@@ -108,10 +110,6 @@ final class Bridge implements BridgeControl {
         if (feed != null) {
             feed.setPaused(!flows);
         }
-    }
-
-    private Feed.Queue queue() {
-        return feed == null ? Feed.Queue.NONE : feed.queue();
     }
 
     private void run() {
@@ -181,11 +179,12 @@ final class Bridge implements BridgeControl {
     private void look() throws Exception {
         site.meters().sample();
         if (feed != null && feed.isHere()) {
-            site.meters().queueHasDropped(queue().dropped());
+            site.meters().queueHasDropped(site.queue().dropped());
         }
         if (looks++ % 10 == 0) {
             site.runtime().cluster().thenAccept(Trail::setCluster);
         }
+        warning = link == null ? "" : link.warning();
         if (!isOpen) {
             return;
         }
@@ -335,7 +334,12 @@ final class Bridge implements BridgeControl {
                 last.words(),
                 last.millis(),
                 site.meters().counters(),
-                site.meters().gauges(queue()));
+                site.meters().gauges(site.queue()));
+    }
+
+    @Override
+    public String warning() {
+        return warning;
     }
 
     @Override

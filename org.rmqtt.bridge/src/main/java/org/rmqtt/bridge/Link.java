@@ -30,6 +30,11 @@ public interface Link {
         return "";
     }
 
+    /** What an operator should correct although the link works; it raises an alarm. Empty if nothing. */
+    default String warning() {
+        return "";
+    }
+
     /** Whether its library sends again without duplicates, so that it is not closed if answers fail to come. */
     default boolean repeatsItself() {
         return false;

@@ -127,8 +127,10 @@ final class Outlet {
         return true;
     }
 
+    /** A retained message is a state, and only its own expiry ends it. */
     private boolean isOld(Parcel parcel, long now) {
-        return parcel.message().isExpired(now) || now - parcel.message().createdMillis() > maxAgeMillis;
+        Message message = parcel.message();
+        return message.isExpired(now) || !message.retain() && now - message.createdMillis() > maxAgeMillis;
     }
 
     private void unpack(Feed.Batch batch) {

@@ -62,9 +62,10 @@ public final class Parcel {
         return route.isJson() ? "application/json" : message.properties().contentType();
     }
 
-    /** What tells it from all others, and is the same when it is sent again by whatever node. */
+    /** Differs for each message, bridge and entry, and stays the same when any node sends it again. */
     public String id() {
-        return Long.toHexString(message.createdMillis()) + "-" + Long.toHexString(message.number()) + "-" + index;
+        return Long.toHexString(message.createdMillis()) + "-" + Long.toHexString(message.number()) + "-" + index + "-"
+                + load.trail().bridgeHash();
     }
 
     /** The bridges that it has come through, with this one; the value of {@link Trail#NAME}. */

@@ -1,13 +1,20 @@
 package org.rmqtt.bridge;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
 import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.rmqtt.bridge.settings.Table;
 
 /** What a link knows of its bridge and of the broker. Thread-safe. */
@@ -19,9 +26,11 @@ public final class Site {
     private final Trail trail;
     private final Runnable wake;
     private final Duration timeout;
+    private final TlsProbe tlsProbe = new TlsProbe();
     private volatile Table settings;
     private volatile Inlet inlet;
     private volatile String node;
+    private volatile Feed feed;
 
     Site(BundleContext context, BrokerRuntime runtime, String plugin, Table settings, Meters meters, Runnable wake) {
         this.context = context;
@@ -95,9 +104,26 @@ public final class Site {
                 ? KeyMaterial.read(
                         file(settings.text("client_cert")),
                         file(settings.text(settings.has("client_key") ? "client_key" : "client_cert")),
-                        "")
+                        settings.text("client_key_password"))
                 : null;
         return ClientTls.contextWithPublicRoots(file(settings.text(authoritiesKey)), own);
+    }
+
+    /**
+     * Explains why a plaintext connection got no usable answer, if the server speaks TLS. Call it from {@link Link#open}; it blocks.
+     *
+     * @param remedy how to turn TLS on
+     * @throws IOException if the server speaks TLS
+     */
+    public void checkForTls(int defaultPort, String remedy) throws IOException {
+        if (tlsProbe.speaksTls(ServerUrl.of(settings), defaultPort)) {
+            throw new IOException("the server seems to expect TLS; " + remedy);
+        }
+    }
+
+    /** The largest message or response that a link accepts from its server: an eighth of the heap. */
+    public static int maxFrameBytes() {
+        return (int) Math.min(1 << 30, Runtime.getRuntime().maxMemory() / 8);
     }
 
     /** The way in of the connection that is being opened or is open; take it once for each. */
@@ -108,6 +134,39 @@ public final class Site {
     void renewInlet() {
         inlet.close();
         inlet = new Inlet(this);
+    }
+
+    void setFeed(Feed newFeed) {
+        feed = newFeed;
+    }
+
+    /** The outgoing queue. */
+    public Feed.Queue queue() {
+        return feed == null ? Feed.Queue.NONE : feed.queue();
+    }
+
+    /** Adds the retained messages of some routes' filters to the outgoing queue. */
+    public void addRetained(Set<String> filters) {
+        if (feed != null) {
+            feed.addRetained(filters);
+        }
+    }
+
+    /** The broker's retained message of a topic. */
+    public Optional<Message> retained(String topic) {
+        return Topics.isValidName(topic)
+                ? runtime.retained(topic, 0, 1).stream().findFirst()
+                : Optional.empty();
+    }
+
+    /** How many messages have not been passed on because they had been here before. */
+    public long looped() {
+        return meters.counters().get("looped");
+    }
+
+    /** The data directory of this node. */
+    public Path dataDir() {
+        return Path.of(context.getProperty("rmqtt.data.dir"));
     }
 
     /** The link may take more now. */

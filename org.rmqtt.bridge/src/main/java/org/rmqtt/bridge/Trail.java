@@ -31,10 +31,16 @@ public final class Trail {
 
     private static volatile String broker = PROCESS;
 
+    private final String bridgeHash;
     private final String bridge;
 
     Trail(String bridge) {
-        this.bridge = "." + hash(bridge) + ".";
+        this.bridgeHash = hash(bridge);
+        this.bridge = "." + bridgeHash + ".";
+    }
+
+    String bridgeHash() {
+        return bridgeHash;
     }
 
     /** All nodes of a cluster are one broker. */

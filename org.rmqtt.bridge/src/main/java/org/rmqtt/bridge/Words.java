@@ -6,6 +6,7 @@ import java.net.UnknownHostException;
 import java.nio.channels.UnresolvedAddressException;
 import java.util.Objects;
 import java.util.concurrent.TimeoutException;
+import org.rmqtt.api.http.HostAlias;
 
 /** Failures in words for operators. */
 public final class Words {
@@ -34,12 +35,15 @@ public final class Words {
                     ? message
                     : cause instanceof ConnectException ? "nothing listens at that address" : words;
         }
-        return line(words.isEmpty() ? failure.getClass().getSimpleName() : words.replaceAll("(?<=://)\\S*@", ""));
+        return line(
+                words.isEmpty()
+                        ? failure.getClass().getSimpleName()
+                        : HostAlias.reveal(words).replaceAll("(?<=://)\\S*@", ""));
     }
 
     /** Addresses with commas between them, without their credentials. */
     static String servers(String servers) {
-        return servers.replaceAll("(^|,)(\\s*[\\w+]+://)?[^,]*@", "$1$2");
+        return servers.replaceFirst("\\?.*", "").replaceAll("(^|,)(\\s*[\\w+]+://)?[^,]*@", "$1$2");
     }
 
     static String line(String text) {

@@ -49,6 +49,11 @@ public interface BridgeControl {
     /** How it is now. */
     View view();
 
+    /** What an operator should correct although the bridge works; empty if nothing. */
+    default String warning() {
+        return "";
+    }
+
     /** Drops what its queue on this node has; completes with how many messages that are. */
     CompletionStage<Long> dropQueue();
 

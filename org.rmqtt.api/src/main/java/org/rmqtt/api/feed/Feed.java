@@ -1,6 +1,7 @@
 package org.rmqtt.api.feed;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
 import org.rmqtt.api.mqtt.Message;
@@ -55,6 +56,9 @@ public interface Feed extends AutoCloseable {
 
     /** The queue as it was a quarter of a second ago at most. */
     Queue queue();
+
+    /** Adds the retained messages of some of its filters to the queue, if this node reads it. */
+    void addRetained(Set<String> filters);
 
     /** Drops what the queue has, if this node reads it; completes with how many messages that are. */
     CompletionStage<Long> clear();

@@ -17,14 +17,20 @@ import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.CooperativeStickyAssignor;
 import org.apache.kafka.clients.consumer.RangeAssignor;
 import org.apache.kafka.clients.consumer.RoundRobinAssignor;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler;
+import org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The table {@code properties}, in the names of librdkafka or of the Java client, as the Java client wants it. */
 final class ClientProperties {
+    static final int PORT = 9092;
+
+    private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
     private static final Logger LOG = LoggerFactory.getLogger(ClientProperties.class);
     private static final Map<String, String> RENAMED = Map.ofEntries(
             Map.entry("message.timeout.ms", "delivery.timeout.ms"),
@@ -39,7 +45,9 @@ final class ClientProperties {
             Map.entry("fetch.message.max.bytes", "max.partition.fetch.bytes"),
             Map.entry("socket.timeout.ms", "request.timeout.ms"),
             Map.entry("topic.metadata.refresh.interval.ms", "metadata.max.age.ms"),
-            Map.entry("sasl.mechanisms", "sasl.mechanism"));
+            Map.entry("sasl.mechanisms", "sasl.mechanism"),
+            Map.entry("sasl.oauthbearer.client.id", "sasl.oauthbearer.client.credentials.client.id"),
+            Map.entry("sasl.oauthbearer.client.secret", "sasl.oauthbearer.client.credentials.client.secret"));
     private static final Map<String, String> ASSIGNORS = Map.of(
             "range",
             RangeAssignor.class.getName(),
@@ -72,12 +80,51 @@ final class ClientProperties {
                 .ifPresent(size -> all.put("buffer.memory", Long.toString(1024 * ConfigValues.parseWhole(size))));
         take("sasl.username")
                 .ifPresent(user -> login(user, take("sasl.password").orElse("")));
+        oauth();
         tls(files);
+    }
+
+    /** Completes a login with OAuth client credentials, for which the Java client needs more properties than librdkafka. */
+    private void oauth() {
+        String url = all.get("sasl.oauthbearer.token.endpoint.url");
+        if (url == null) {
+            return;
+        }
+        take("sasl.oauthbearer.method");
+        String extensions = take("sasl.oauthbearer.extensions").stream()
+                .flatMap(list -> Arrays.stream(list.split(",")))
+                .map(pair -> pair.strip().split("=", 2))
+                .filter(pair -> pair.length == 2 && pair[0].matches("[A-Za-z]+"))
+                .map(pair -> " extension_" + pair[0] + "=" + quoted(pair[1]))
+                .collect(Collectors.joining());
+        all.putIfAbsent("sasl.mechanism", "OAUTHBEARER");
+        all.putIfAbsent("sasl.login.callback.handler.class", OAuthBearerLoginCallbackHandler.class.getName());
+        all.putIfAbsent("sasl.jaas.config", OAuthBearerLoginModule.class.getName() + " required" + extensions + ";");
+        // the client refuses a token endpoint that this system property does not list
+        System.getProperties()
+                .merge(
+                        ALLOWED_URLS,
+                        url,
+                        (listed, any) ->
+                                List.of(listed.toString().split(",")).contains(url) ? listed : listed + "," + url);
+    }
+
+    boolean isTls() {
+        return all.getOrDefault("security.protocol", "").endsWith("SSL");
+    }
+
+    /** librdkafka has a default port, and the Java client has none. */
+    static String bootstrapServers(String servers) {
+        return Arrays.stream(servers.split(","))
+                .map(server -> ServerUrl.parse(server).orElseThrow())
+                .map(server -> server.bracketedHost() + ":" + server.port(PORT))
+                .collect(Collectors.joining(","));
     }
 
     static ClientProperties of(Site site) throws GeneralSecurityException {
         ClientProperties properties = new ClientProperties(site.settings().below("properties"), site::file);
-        properties.all.putIfAbsent("bootstrap.servers", site.settings().text("servers"));
+        properties.all.putIfAbsent(
+                "bootstrap.servers", bootstrapServers(site.settings().text("servers")));
         properties.all.putIfAbsent("client.id", site.clientName("client_id_prefix") + ":0:0");
         properties.all.putIfAbsent("enable.metrics.push", "false");
         properties.all.putIfAbsent("metric.reporters", "");

@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.consumer.CloseOptions;
@@ -27,6 +28,7 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
@@ -37,6 +39,7 @@ import org.rmqtt.bridge.settings.Table;
 /** A consumer for each entry, which commits what the broker has. */
 final class KafkaIn implements Link {
     private static final Duration POLL = Duration.ofMillis(200);
+    private static final long POLL_BYTES = 16 << 20;
 
     private final Site site;
     private final long sinceMillis = System.currentTimeMillis();
@@ -53,7 +56,7 @@ final class KafkaIn implements Link {
     public void open() throws Exception {
         properties = ClientProperties.of(site);
         probe = new KafkaProbe(properties, site.timeout());
-        probe.await();
+        probe.connect(site);
     }
 
     @Override
@@ -92,6 +95,9 @@ final class KafkaIn implements Link {
         private final Placeholders topic;
         private final Inlet inlet = site.inlet();
         private final boolean resetsAsTold;
+        private final PollBudget budget = new PollBudget(POLL_BYTES);
+        private final long recommitNanos;
+        private long recommittedNanos = System.nanoTime();
         /** Where it has got to, as long as Kafka has not taken note of that. */
         private final Map<TopicPartition, OffsetAndMetadata> uncommitted = new HashMap<>();
 
@@ -111,7 +117,10 @@ final class KafkaIn implements Link {
                 config.putIfAbsent(ConsumerConfig.SESSION_TIMEOUT_MS_CONFIG, 10_000);
             }
             resetsAsTold = config.putIfAbsent(ConsumerConfig.AUTO_OFFSET_RESET_CONFIG, "earliest") != null;
-            consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+            recommitNanos = TimeUnit.MILLISECONDS.toNanos(
+                    ConfigValues.parseWhole(config.getOrDefault(ConsumerConfig.AUTO_COMMIT_INTERVAL_MS_CONFIG, 60_000)
+                            .toString()));
+            consumer = new KafkaConsumer<>(config, new ByteArrayDeserializer(), budget);
         }
 
         void begin() {
@@ -174,6 +183,7 @@ final class KafkaIn implements Link {
         }
 
         private void read() throws Exception {
+            budget.reset();
             ConsumerRecords<byte[], byte[]> records = consumer.poll(POLL);
             for (ConsumerRecord<byte[], byte[]> record : records) {
                 Arrival arrival = inlet.arrival(record.topic(), record.value(), clientId);
@@ -188,7 +198,23 @@ final class KafkaIn implements Link {
             }
             inlet.taken().get();
             uncommitted.putAll(records.nextOffsets());
+            if (System.nanoTime() - recommittedNanos >= recommitNanos) {
+                recommit();
+            }
             commit();
+        }
+
+        /** Kafka expires the offset of an assigned partition a week after its last commit, even while it is being read. */
+        private void recommit() {
+            recommittedNanos = System.nanoTime();
+            for (TopicPartition partition : consumer.assignment()) {
+                try {
+                    uncommitted.putIfAbsent(
+                            partition, new OffsetAndMetadata(consumer.position(partition, Duration.ZERO)));
+                } catch (RetriableException e) {
+                    // it has no position yet, so there is nothing to keep
+                }
+            }
         }
 
         private static String text(byte[] bytes) {

@@ -69,4 +69,10 @@ record InRule(
     int subscriptionId() {
         return 1 + Math.floorMod(filter.text().hashCode(), 268_435_455);
     }
+
+    /** The local topics that it publishes to; all if its template does not map the filter to a filter. */
+    String localFilter() {
+        String mapped = topic.apply(filter.filter());
+        return Topics.isValidFilter(mapped) ? mapped : "#";
+    }
 }

@@ -35,7 +35,7 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
 
     @Override
     protected Link link(Site site) {
-        return new MqttLink(site);
+        return new MqttLink(site, () -> false);
     }
 
     @Override

@@ -4,6 +4,8 @@ import java.util.List;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.event.BrokerEvent;
+import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
@@ -15,12 +17,16 @@ import org.rmqtt.bridge.settings.Table;
 /** rmqtt-bridge-ingress-mqtt: subscribes at another broker. */
 @Component(
         name = "org.rmqtt.bridge.ingress.mqtt",
-        service = {Readiness.class, PluginFigures.class},
+        service = {Readiness.class, PluginFigures.class, BrokerListener.class},
+        property = BrokerListener.TYPES + "=ClientConnected",
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @SatisfyingConditionTarget(BridgePlugin.STARTED + MqttIngress.NAME + ")")
-public final class MqttIngress extends BridgePlugin {
+public final class MqttIngress extends BridgePlugin implements BrokerListener {
     static final String NAME = "rmqtt-bridge-ingress-mqtt";
+
+    /** Whether an ingress bridge of another broker has connected to this node. */
+    private volatile boolean isFetchedFrom;
 
     /** Without bridges so far. */
     public MqttIngress() {
@@ -29,7 +35,7 @@ public final class MqttIngress extends BridgePlugin {
 
     @Override
     protected Link link(Site site) {
-        return new MqttLink(site);
+        return new MqttLink(site, () -> isFetchedFrom);
     }
 
     @Override
@@ -42,5 +48,13 @@ public final class MqttIngress extends BridgePlugin {
         return !bridge.has("client_id")
                 && InRule.of(bridge, true).stream()
                         .allMatch(rule -> rule.filter().isShared());
+    }
+
+    @Override
+    public void onEvent(BrokerEvent event) {
+        if (event instanceof BrokerEvent.ClientConnected connected
+                && connected.client().clientId().contains(":ingress:")) {
+            isFetchedFrom = true;
+        }
     }
 }

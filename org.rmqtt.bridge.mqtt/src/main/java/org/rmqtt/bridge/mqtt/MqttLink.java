@@ -28,7 +28,6 @@ import io.netty.handler.codec.mqtt.MqttPubReplyMessageVariableHeader;
 import io.netty.handler.codec.mqtt.MqttPublishMessage;
 import io.netty.handler.codec.mqtt.MqttReasonCodeAndPropertiesVariableHeader;
 import io.netty.handler.codec.mqtt.MqttSubAckMessage;
-import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.timeout.IdleStateEvent;
 import io.netty.handler.timeout.IdleStateHandler;
 import io.netty.util.concurrent.DefaultThreadFactory;
@@ -36,27 +35,25 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import javax.net.ssl.SSLEngine;
+import java.util.function.BooleanSupplier;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.rmqtt.bridge.settings.Table;
 
 /** One connection at a time to another broker, for all entries and both directions, on a loop of its own. */
 final class MqttLink implements Link {
-    private static final Pattern SERVER = Pattern.compile("(?:(\\w+)://)?(?:\\[(.+)]|([^:/]+))(?::(\\d+))?/?");
+    private static final int QOS_NOT_SUPPORTED = 0x9B;
     private static final long CLOSE_SECONDS = 1;
     /** Reasons of a DISCONNECT that a message can be. */
     private static final Set<Integer> OF_MESSAGES = Set.of(0x80, 0x81, 0x82, 0x83, 0x87, 0x90, 0x95, 0x99);
@@ -67,21 +64,30 @@ final class MqttLink implements Link {
     private final boolean isV5;
     private final Sending sending;
     private final Receiving receiving;
+    private final Transport transport;
+    private final TwoWayRetained retained;
+    private final LoopGuard loops;
     /** Whether it says, as mosquitto's bridges do, that it wants nothing back of its own and RETAIN as it is. */
     private volatile boolean isPrivate;
-    /** Whether all that the session there has open is from this link. */
-    private volatile boolean knowsSession;
+
+    private boolean hasOpened;
+
+    /** Null unless it still lists the filters of removed entries. */
+    private SubscriptionFile outdated;
 
     private EventLoopGroup loop;
     private Line line;
 
-    MqttLink(Site site) {
+    MqttLink(Site site, BooleanSupplier isFetchedFrom) {
         this.site = site;
         settings = site.settings();
         clientId = Packets.clientId(site);
         isV5 = settings.text("mqtt_ver").equals("v5");
-        sending = new Sending(site, isV5);
-        receiving = new Receiving(site, clientId, isV5);
+        transport = new Transport(ServerUrl.of(settings));
+        retained = new TwoWayRetained(site, clientId);
+        sending = new Sending(site, isV5, retained);
+        loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
+        receiving = new Receiving(site, clientId, isV5, retained, loops);
         isPrivate = !isV5 && settings.has("topics") && settings.flag("try_private");
     }
 
@@ -93,33 +99,48 @@ final class MqttLink implements Link {
     @Override
     public void open() throws Exception {
         boolean isClean = site.isTest() || Packets.isClean(settings, isV5);
-        knowsSession |= isClean || !sending.hasRules();
-        if (!knowsSession && !receiving.hasRules()) {
-            // nothing waits there for this bridge, so a clean start ends what an earlier process has left open
+        try {
+            if (!hasOpened && !isClean) {
+                prepareSession();
+            }
+            hasOpened = true;
+            retained.begin();
+            connect(isClean);
+            retained.connected();
+        } catch (ExecutionException | TimeoutException e) {
+            if (!transport.isTls() && !line.hasConnAck) {
+                site.checkForTls(transport.port(), transport.isWebSocket() ? "use wss://" : "use tls://");
+            }
+            throw e;
+        }
+    }
+
+    /** Deals with what earlier settings or an earlier process have left in a persistent session. */
+    private void prepareSession() throws Exception {
+        if (sending.hasRules() && !receiving.hasRules()) {
+            // nothing waits there for this bridge, so a clean start ends what is open
             connect(true);
             close();
-            knowsSession = true;
         }
-        connect(isClean);
+        SubscriptionFile file = new SubscriptionFile(site.dataDir(), settings.text("server"), clientId);
+        try {
+            receiving.remove(file.add(receiving.filters()));
+            outdated = receiving.isRemoving() ? file : null;
+        } catch (IOException e) {
+            site.complain("Cannot record its subscriptions: " + Words.of(e));
+        }
     }
 
     private void connect(boolean isClean) throws Exception {
-        MatchResult server =
-                SERVER.matcher(settings.text("server")).results().findFirst().orElseThrow();
-        boolean isTls = server.group(1) != null && server.group(1).matches("(?i)tls|ssl|mqtts");
-        String host = Objects.requireNonNullElse(server.group(2), server.group(3));
-        int port = server.group(4) != null ? Integer.parseInt(server.group(4)) : isTls ? 8883 : 1883;
+        InetAddress address = InetAddress.getByName(transport.server().host());
         long millis = settings.duration("connect_timeout").toMillis();
         int keepAlive = (int) settings.duration("keepalive").toSeconds();
-        List<ChannelHandler> handlers = new ArrayList<>(isTls ? List.of(tls(host, port)) : List.of());
-        Line next = new Line(Packets.connect(site, clientId, isClean), keepAlive);
-        handlers.addAll(isPrivate ? List.of(new PrivateBit()) : List.of());
+        List<ChannelHandler> handlers = transport.handlers(site);
+        Line next = new Line(Packets.connect(site, clientId, isClean, loops.isUpgraded()), keepAlive);
+        handlers.addAll(isPrivate && !loops.isUpgraded() ? List.of(new PrivateBit()) : List.of());
         // a packet is held whole, and then copied
-        handlers.addAll(List.of(
-                MqttEncoder.INSTANCE,
-                new MqttDecoder(
-                        (int) Math.min(Packets.LARGEST, Runtime.getRuntime().maxMemory() / 8)),
-                next));
+        handlers.addAll(
+                List.of(MqttEncoder.INSTANCE, new MqttDecoder(Math.min(Packets.LARGEST, Site.maxFrameBytes())), next));
         loop = new MultiThreadIoEventLoopGroup(
                 1, new DefaultThreadFactory(site.name(), true), NioIoHandler.newFactory());
         line = next;
@@ -133,20 +154,13 @@ final class MqttLink implements Link {
                         handlers.forEach(channel.pipeline()::addLast);
                     }
                 })
-                .connect(InetAddress.getByName(host), port)
+                .connect(address, transport.port())
                 .addListener(done -> {
                     if (!done.isSuccess()) {
                         next.ready.completeExceptionally(done.cause());
                     }
                 });
         next.ready.get(millis, TimeUnit.MILLISECONDS);
-    }
-
-    private SslHandler tls(String host, int port) {
-        SSLEngine engine = site.tls("root_cert").createSSLEngine(host, port);
-        engine.setUseClientMode(true);
-
-        return new SslHandler(engine);
     }
 
     @Override
@@ -161,7 +175,21 @@ final class MqttLink implements Link {
 
     @Override
     public String trouble() {
+        retained.check();
+        if (outdated != null && !receiving.isRemoving()) {
+            try {
+                outdated.replace(receiving.filters());
+            } catch (IOException e) {
+                site.complain("Cannot record its subscriptions: " + Words.of(e));
+            }
+            outdated = null;
+        }
         return receiving.trouble();
+    }
+
+    @Override
+    public String warning() {
+        return loops.warning();
     }
 
     @Override
@@ -183,7 +211,10 @@ final class MqttLink implements Link {
     private static final class PrivateBit extends ChannelOutboundHandlerAdapter {
         @Override
         public void write(ChannelHandlerContext context, Object packet, ChannelPromise promise) {
-            ByteBuf connect = (ByteBuf) packet;
+            if (!(packet instanceof ByteBuf connect)) {
+                context.write(packet, promise);
+                return;
+            }
             int name = connect.forEachByte(1, 4, each -> each < 0) + 1;
             int level = name + 2 + connect.getShort(name);
             context.write(connect.setByte(level, connect.getByte(level) | 0x80), promise);
@@ -194,6 +225,7 @@ final class MqttLink implements Link {
     /** What happens on one connection. */
     private final class Line extends SimpleChannelInboundHandler<MqttMessage> {
         final CompletableFuture<Void> ready = new CompletableFuture<>();
+        volatile boolean hasConnAck;
         private final Inlet inlet = site.inlet();
         private final MqttMessage connect;
         private final int keepAlive;
@@ -201,6 +233,7 @@ final class MqttLink implements Link {
         private Channel channel;
 
         private boolean isOver;
+        private boolean wasActive;
 
         Line(MqttMessage connect, int keepAlive) {
             this.connect = connect;
@@ -209,6 +242,7 @@ final class MqttLink implements Link {
 
         @Override
         public void channelActive(ChannelHandlerContext context) {
+            wasActive = true;
             context.writeAndFlush(connect).addListener(ChannelFutureListener.FIRE_EXCEPTION_ON_FAILURE);
         }
 
@@ -229,6 +263,8 @@ final class MqttLink implements Link {
                 case PUBLISH -> receiving.published((MqttPublishMessage) packet);
                 case PUBREL -> receiving.released(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
                 case SUBACK -> receiving.subscribed((MqttSubAckMessage) packet);
+                case UNSUBACK ->
+                    receiving.unsubscribed(((MqttMessageIdVariableHeader) packet.variableHeader()).messageId());
                 case DISCONNECT ->
                     dismissed((MqttReasonCodeAndPropertiesVariableHeader) packet.variableHeader(), context);
                 default -> {}
@@ -237,8 +273,10 @@ final class MqttLink implements Link {
 
         private void accepted(ChannelHandlerContext context, MqttConnAckVariableHeader ack) throws IOException {
             MqttConnectReturnCode code = ack.connectReturnCode();
+            hasConnAck = true;
             if (code != MqttConnectReturnCode.CONNECTION_ACCEPTED) {
-                isPrivate &= code != MqttConnectReturnCode.CONNECTION_REFUSED_UNACCEPTABLE_PROTOCOL_VERSION;
+                isPrivate &= loops.isUpgraded()
+                        || code != MqttConnectReturnCode.CONNECTION_REFUSED_UNACCEPTABLE_PROTOCOL_VERSION;
                 throw new IOException("the server refuses the connection: "
                         + code.name()
                                 .replaceAll("CONNECTION_REFUSED_|_5$", "")
@@ -257,10 +295,9 @@ final class MqttLink implements Link {
                                 TimeUnit.MILLISECONDS);
             }
             sending.connected(channel, ack);
-            if (!knowsSession && receiving.hasRules()) {
-                sending.releaseLeftovers();
-            }
-            receiving.connected(channel, inlet, ack).thenRun(() -> ready.complete(null));
+            receiving
+                    .connected(channel, inlet, ack, isV5 || isPrivate && loops.isUpgraded())
+                    .thenRun(() -> ready.complete(null));
         }
 
         private void answered(
@@ -270,13 +307,13 @@ final class MqttLink implements Link {
             } catch (IOException e) {
                 end(context, e, false);
             }
-            if (!knowsSession) {
-                knowsSession = sending.hasNoLeftovers();
-            }
         }
 
         private void dismissed(MqttReasonCodeAndPropertiesVariableHeader why, ChannelHandlerContext context) {
             int code = why.reasonCode() & 0xFF;
+            if (code == QOS_NOT_SUPPORTED) {
+                sending.qosDenied();
+            }
             end(
                     context,
                     new IOException("the server has ended the connection: " + Packets.words(code, why.properties())),
@@ -318,6 +355,9 @@ final class MqttLink implements Link {
                 isOver = true;
                 if (mayBeMessage && channel != null) {
                     sending.blame();
+                }
+                if (wasActive && channel == null) {
+                    loops.refused();
                 }
                 ready.completeExceptionally(cause);
                 inlet.fail(cause);

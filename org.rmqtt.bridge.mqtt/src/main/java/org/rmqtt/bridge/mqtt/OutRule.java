@@ -5,23 +5,25 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.settings.Placeholders;
 import org.rmqtt.bridge.settings.Table;
 import org.rmqtt.bridge.settings.TopicLine;
 
-/** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. */
-record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> qos, Boolean retain) {
-
+/** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. The bridge also fetches retained messages for the topics of a two-way rule, and {@link TwoWayRetained} sends the local ones. */
+record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> qos, Boolean retain, boolean isTwoWay) {
     static List<OutRule> of(Table bridge, boolean withEntries) {
         boolean syncs = bridge.flag("sync_retained");
+        List<InRule> inbound = InRule.of(bridge, !withEntries);
         return Stream.concat(
                         bridge.entries().stream().filter(entry -> withEntries).map(entry -> ofEntry(entry, syncs)),
                         bridge.texts("topics").stream()
                                 .map(TopicLine::parse)
                                 .filter(TopicLine::isOut)
                                 .map(line -> ofLine(line, syncs)))
+                .map(rule -> rule.withInbound(inbound))
                 .toList();
     }
 
@@ -33,7 +35,8 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                 Route.of(entry, syncs && !Boolean.FALSE.equals(retain)),
                 parcel -> topic.fill(parcel::value),
                 its -> qos == null ? its : QoS.of(qos),
-                retain);
+                retain,
+                false);
     }
 
     private static OutRule ofLine(TopicLine line, boolean syncs) {
@@ -41,6 +44,18 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                 new Route(line.localPrefix() + line.pattern(), syncs, 0, false),
                 parcel -> InRule.exchange(parcel.topic(), line.localPrefix(), line.remotePrefix()),
                 line.qos()::min,
-                null);
+                null,
+                false);
+    }
+
+    private OutRule withInbound(List<InRule> inbound) {
+        boolean overlaps = inbound.stream()
+                .filter(rule -> !Boolean.FALSE.equals(rule.retain()))
+                .anyMatch(rule ->
+                        Topics.common(rule.localFilter(), route.filter()).isPresent());
+        return overlaps && !Boolean.FALSE.equals(retain)
+                ? new OutRule(
+                        new Route(route.filter(), false, route.skipLevels(), route.isJson()), topic, qos, retain, true)
+                : this;
     }
 }

@@ -49,7 +49,8 @@ final class Packets {
                 && settings.flag(isV5 ? "v5.clean_start" : "v4.clean_session");
     }
 
-    static MqttMessage connect(Site site, String clientId, boolean isClean) {
+    /** An upgraded CONNECT is one of MQTT 5 that asks for what the settings of MQTT 3 say. */
+    static MqttMessage connect(Site site, String clientId, boolean isClean, boolean isUpgraded) {
         Table settings = site.settings();
         MqttVersion version =
                 switch (settings.text("mqtt_ver")) {
@@ -58,7 +59,7 @@ final class Packets {
                     default -> MqttVersion.MQTT_5;
                 };
         MqttMessageBuilders.ConnectBuilder connect = MqttMessageBuilders.connect()
-                .protocolVersion(version)
+                .protocolVersion(isUpgraded ? MqttVersion.MQTT_5 : version)
                 .clientId(clientId)
                 .cleanSession(isClean)
                 .keepAlive((int) settings.duration("keepalive").toSeconds());
@@ -72,11 +73,10 @@ final class Packets {
             return connect.build();
         }
         MqttProperties properties = new MqttProperties();
-        put(
-                properties,
-                MqttProperties.SESSION_EXPIRY_INTERVAL,
-                (settings.below("v5").isEmpty() ? Duration.ofDays(1) : settings.duration("v5.session_expiry_interval"))
-                        .toSeconds());
+        Duration expiry = isUpgraded || settings.below("v5").isEmpty()
+                ? Duration.ofDays(1)
+                : settings.duration("v5.session_expiry_interval");
+        put(properties, MqttProperties.SESSION_EXPIRY_INTERVAL, isUpgraded && isClean ? 0 : expiry.toSeconds());
         put(properties, MqttProperties.RECEIVE_MAXIMUM, settings.number("v5.receive_maximum"));
         put(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Math.min(LARGEST, settings.size("v5.maximum_packet_size")));
         put(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, settings.number("v5.topic_alias_maximum"));

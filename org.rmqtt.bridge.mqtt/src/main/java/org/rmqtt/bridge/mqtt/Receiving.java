@@ -21,8 +21,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Arrival;
@@ -45,6 +48,11 @@ final class Receiving {
     private final Map<Integer, InRule> unsubscribed = new HashMap<>();
 
     private final Map<Integer, CompletableFuture<Void>> unreleased = new HashMap<>();
+    /** The filters of removed entries that the session there still has, by the identifier of their UNSUBSCRIBE. */
+    private final Map<Integer, String> removed = new ConcurrentHashMap<>();
+
+    private final TwoWayRetained retained;
+    private final LoopGuard loops;
     private volatile String trouble = "";
 
     // of one connection
@@ -56,10 +64,14 @@ final class Receiving {
     private String server;
     private Inlet inlet;
     private boolean hasIds;
+    private boolean hasOptions;
+    private boolean hasSubAck;
     private boolean isEnding;
     private int asked;
 
-    Receiving(Site site, String clientId, boolean isV5) {
+    Receiving(Site site, String clientId, boolean isV5, TwoWayRetained retained, LoopGuard loops) {
+        this.retained = retained;
+        this.loops = loops;
         this.settings = site.settings();
         this.clientId = clientId;
         this.isV5 = isV5;
@@ -84,13 +96,35 @@ final class Receiving {
         return !carriers.isEmpty();
     }
 
+    /** What it subscribes to. */
+    Set<String> filters() {
+        return carriers.values().stream().map(rule -> rule.filter().text()).collect(Collectors.toSet());
+    }
+
+    /** Unsubscribes from these at the next connection. */
+    void remove(Set<String> filters) {
+        filters.forEach(filter -> removed.put(0xFFFF - carriers.size() - removed.size(), filter));
+    }
+
+    /** Any thread. */
+    boolean isRemoving() {
+        return !removed.isEmpty();
+    }
+
+    void unsubscribed(int packetId) {
+        removed.remove(packetId);
+    }
+
     /** Any thread. */
     String trouble() {
         return trouble;
     }
 
     /** Subscribes; completes when all answers have come. */
-    CompletableFuture<Void> connected(Channel newChannel, Inlet newInlet, MqttConnAckVariableHeader ack) {
+    CompletableFuture<Void> connected(
+            Channel newChannel, Inlet newInlet, MqttConnAckVariableHeader ack, boolean withOptions) {
+        hasOptions = withOptions;
+        hasSubAck = false;
         channel = newChannel;
         server = MqttLink.address(channel);
         inlet = newInlet;
@@ -103,10 +137,15 @@ final class Receiving {
         unreleased.values().removeIf(taken -> !taken.isDone() || taken.isCompletedExceptionally());
         if (!ack.isSessionPresent()) {
             beginSession();
+            removed.clear();
         }
         asked = unsubscribed.size();
         subscribed = asked == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
         unsubscribed.keySet().forEach(this::subscribe);
+        removed.forEach((packetId, filter) -> channel.writeAndFlush(MqttMessageBuilders.unsubscribe()
+                .messageId(packetId)
+                .addTopicFilter(filter)
+                .build()));
         return subscribed;
     }
 
@@ -130,11 +169,12 @@ final class Receiving {
                 .messageId(packetId)
                 .properties(properties)
                 .addSubscription(
-                        rule.filter().text(), isV5 ? options : MqttSubscriptionOption.onlyFromQos(options.qos()))
+                        rule.filter().text(), hasOptions ? options : MqttSubscriptionOption.onlyFromQos(options.qos()))
                 .build());
     }
 
     void subscribed(MqttSubAckMessage ack) {
+        hasSubAck = true;
         int packetId = ack.variableHeader().messageId();
         int code = ack.payload().reasonCodes().get(0) & 0xFF;
         if (code <= 2) {
@@ -152,7 +192,8 @@ final class Receiving {
     }
 
     void published(MqttPublishMessage packet) throws IOException {
-        if (isEnding) {
+        // what is not acknowledged comes again, and QoS 0 does not
+        if (isEnding && packet.fixedHeader().qosLevel() != MqttQoS.AT_MOST_ONCE) {
             return;
         }
         int packetId = packet.variableHeader().packetId();
@@ -200,14 +241,28 @@ final class Receiving {
             if (Topics.matches(rule.filter().filter(), topic)
                     && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
                     && (rule.takesEmpty() || arrival.payload().length > 0)) {
-                inlet.take(
+                take(
                         arrival,
+                        rule,
                         rule.topic().apply(topic),
-                        rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos()),
+                        qos,
                         Objects.requireNonNullElse(
                                 rule.retain(), packet.fixedHeader().isRetain()));
             }
         });
+        loops.received(topic, arrival.payload(), inlet);
+    }
+
+    /** Before the first SUBACK, a superseded message is one that the session had queued: subscribers get it, but it is not retained. */
+    private void take(Arrival arrival, InRule rule, String topic, QoS qos, boolean retain) {
+        boolean isSuperseded = retain && retained.isSuperseded(topic);
+        if (!isSuperseded || !hasSubAck) {
+            inlet.take(
+                    arrival,
+                    topic,
+                    rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos()),
+                    retain && !isSuperseded);
+        }
     }
 
     void released(int packetId) {

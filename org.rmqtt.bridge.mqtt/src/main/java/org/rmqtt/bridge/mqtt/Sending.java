@@ -62,16 +62,25 @@ final class Sending {
             this.parcel = parcel;
             this.packetId = packetId;
         }
+
+        QoS qos() {
+            return packetId <= EXACT_IDS ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
+        }
     }
 
     private final Site site;
     private final boolean isV5;
     private final List<OutRule> rules;
     private final PublishWriter writer;
+    private final TwoWayRetained retained;
     private final IntObjectMap<Flight> flights = new IntObjectHashMap<>();
     private int lastId = EXACT_IDS;
     private int lastExactId;
     private boolean hasExplained;
+    private final Qos2Support qos2 = new Qos2Support();
+
+    /** Whether the session there may have QoS 2 identifiers open that an earlier process used. */
+    private boolean mayHaveLeftovers = true;
 
     // of one connection
     private Channel channel;
@@ -90,7 +99,8 @@ final class Sending {
     private Flight alone;
     private long aloneNanos;
 
-    Sending(Site site, boolean isV5) {
+    Sending(Site site, boolean isV5, TwoWayRetained retained) {
+        this.retained = retained;
         this.site = site;
         this.isV5 = isV5;
         rules = OutRule.of(site.settings(), site.isEgress());
@@ -108,7 +118,14 @@ final class Sending {
         window = Packets.number(ack.properties(), MqttProperties.RECEIVE_MAXIMUM, 0xFFFF);
         mostBytes = Math.min(
                 Packets.LARGEST, Packets.number(ack.properties(), MqttProperties.MAXIMUM_PACKET_SIZE, Packets.LARGEST));
-        mostQos = QoS.of((int) Packets.number(ack.properties(), MqttProperties.MAXIMUM_QOS, 2));
+        if (openExact + leftovers > 0 && qos2.failed()) {
+            LOG.warn(
+                    "Bridge {} sends QoS 2 messages with QoS 1 from now on: the server has not answered QoS 2 on two connections; set max_qos = 1 if it does not support it",
+                    site.name());
+        }
+        mostQos = QoS.of((int) Packets.number(ack.properties(), MqttProperties.MAXIMUM_QOS, 2))
+                .min(QoS.of(site.settings().number("max_qos")))
+                .min(qos2.maxQos());
         retains = Packets.number(ack.properties(), MqttProperties.RETAIN_AVAILABLE, 1) == 1;
         open = 0;
         openExact = 0;
@@ -120,11 +137,13 @@ final class Sending {
                 flight.isKnown = false;
                 flight.isReleased = false;
             });
+            mayHaveLeftovers = false;
         }
+        flights.values().removeIf(flight -> flight.qos().value() > mostQos.value() && !flight.isReleased);
     }
 
     /** A new message under an identifier that is still open there would be taken for a repeat, and lost. */
-    synchronized void releaseLeftovers() {
+    private void releaseLeftovers() {
         leftovers = EXACT_IDS;
         for (int id = 1; id <= EXACT_IDS; id++) {
             channel.write(Packets.answer(MqttMessageType.PUBREL, id));
@@ -132,18 +151,19 @@ final class Sending {
         channel.flush();
     }
 
-    /** Whether the session there has nothing open that this link does not know. */
-    synchronized boolean hasNoLeftovers() {
-        return leftovers == 0;
+    /** The server has ended the connection because it does not support a QoS. */
+    synchronized void qosDenied() {
+        qos2.denied();
     }
 
     synchronized boolean send(Parcel parcel) {
         OutRule rule = rules.get(parcel.route());
         Message message = parcel.message();
         Flight flight = parcel.note() instanceof Flight noted && flights.get(noted.packetId) == noted ? noted : null;
-        QoS qos = flight == null
-                ? rule.qos().apply(message.qos()).min(mostQos)
-                : flight.packetId <= EXACT_IDS ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
+        QoS qos = flight == null ? rule.qos().apply(message.qos()).min(mostQos) : flight.qos();
+        if (qos == QoS.EXACTLY_ONCE && mayHaveLeftovers && leftovers == 0) {
+            releaseLeftovers();
+        }
         boolean goesAlone = flight != null && flight.tries >= TRIES_IN_COMPANY;
         if (!hasRoom(qos, goesAlone)) {
             isWaitedFor = true;
@@ -173,6 +193,9 @@ final class Sending {
         } catch (IllegalArgumentException e) {
             flights.remove(flight == null ? 0 : flight.packetId);
             throw e;
+        }
+        if (message.retain()) {
+            retained.sent(message);
         }
         if (flight == null) {
             unanswerable.add(parcel);
@@ -230,6 +253,9 @@ final class Sending {
             throw new IllegalArgumentException("its topic there would be empty, too long, or have a wildcard");
         }
         if (flight != null && flight.strikes >= STRIKES) {
+            if (rules.get(parcel.route()).qos().apply(parcel.message().qos()) == QoS.EXACTLY_ONCE) {
+                qos2.doubt();
+            }
             throw new IllegalArgumentException("the server has failed at it, and at it alone, " + STRIKES + " times");
         }
         out = out == null ? channel.alloc().buffer() : out;
@@ -263,8 +289,13 @@ final class Sending {
     synchronized void answered(MqttMessageType type, MqttPubReplyMessageVariableHeader answer) throws IOException {
         Flight flight = flights.get(answer.messageId());
         int code = type == MqttMessageType.PUBCOMP ? 0 : answer.reasonCode() & 0xFF;
+        if (type != MqttMessageType.PUBACK) {
+            qos2.answered();
+        }
         if (flight == null) {
-            leftovers = Math.max(0, leftovers - (type == MqttMessageType.PUBCOMP ? 1 : 0));
+            if (type == MqttMessageType.PUBCOMP && leftovers > 0) {
+                mayHaveLeftovers = --leftovers > 0;
+            }
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
             refused(flight, code, Packets.words(code, answer.properties()));
         } else if (type == MqttMessageType.PUBREC) {
@@ -280,6 +311,9 @@ final class Sending {
             land(flight).looped();
         } else if (NEVER.contains(code)) {
             land(flight).refused("the server says: " + why);
+        } else if (code == ReasonCode.PACKET_IDENTIFIER_IN_USE.value()) {
+            flights.remove(flight.packetId);
+            throw new IOException("the server does not take a message: " + why);
         } else {
             flight.isKnown = false;
             if (code != ReasonCode.QUOTA_EXCEEDED.value()) {

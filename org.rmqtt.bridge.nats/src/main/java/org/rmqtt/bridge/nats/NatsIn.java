@@ -66,7 +66,9 @@ final class NatsIn extends NatsLink {
         void take(Message message) throws InterruptedException, ExecutionException {
             Arrival arrival = inlet.arrival(message.getSubject(), message.getData(), clientId);
             if (message.hasHeaders()) {
-                message.getHeaders().forEach((name, values) -> values.forEach(value -> arrival.header(name, value)));
+                message.getHeaders()
+                        .forEach((name, values) -> values.forEach(
+                                value -> arrival.header(SafeFrames.decode(name), SafeFrames.decode(value))));
             }
             inlet.take(
                     arrival,
@@ -101,10 +103,9 @@ final class NatsIn extends NatsLink {
             Thread.sleep(
                     info.getConsumerConfiguration().getAckWait().plusSeconds(1).toMillis());
         }
-        int ahead =
-                (int) Math.max(1, Math.min(BATCH, Runtime.getRuntime().maxMemory() / 8 / connection.getMaxPayload()));
-        IterableConsumer messages =
-                consumer.iterate(ConsumeOptions.builder().batchSize(ahead).build());
+        ConsumeOptions options = consumeOptions(info.getConsumerConfiguration(), connection.getMaxPayload());
+        int ahead = options.getBatchSize();
+        IterableConsumer messages = consumer.iterate(options);
         Set<String> known = had.computeIfAbsent(source.clientId, any -> new LinkedHashSet<>());
         io.nats.client.Connection its = connection;
         return () -> {
@@ -112,6 +113,20 @@ final class NatsIn extends NatsLink {
                 its.flush(site.timeout());
             }
         };
+    }
+
+    /** The server rejects a request that exceeds a limit of the consumer. */
+    static ConsumeOptions consumeOptions(ConsumerConfiguration consumer, long maxPayload) {
+        long batch = Math.min(
+                consumer.getMaxBatch() > 0 ? consumer.getMaxBatch() : BATCH, Site.maxFrameBytes() / maxPayload);
+        long maxMillis =
+                consumer.getMaxExpires() == null ? 0 : consumer.getMaxExpires().toMillis();
+        long millis = maxMillis > 0 ? Math.max(ConsumeOptions.MIN_EXPIRES_MILLS, maxMillis) : Long.MAX_VALUE;
+        return ConsumeOptions.builder()
+                .batchSize((int) Math.max(1, Math.min(BATCH, batch)))
+                .expiresIn(Math.min(ConsumeOptions.DEFAULT_EXPIRES_IN_MILLIS, millis))
+                .raiseStatusWarnings()
+                .build();
     }
 
     private ConsumerContext consumer(Table entry) throws IOException, JetStreamApiException {

@@ -4,15 +4,20 @@ import io.nats.client.Connection;
 import io.nats.client.ConnectionListener;
 import io.nats.client.ErrorListener;
 import io.nats.client.JetStreamOptions;
+import io.nats.client.JetStreamSubscription;
 import io.nats.client.Nats;
 import io.nats.client.Options;
+import io.nats.client.impl.SafePort;
+import io.nats.client.support.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.rmqtt.bridge.settings.Table;
 
 /** A connection that the library does not make again: it would send newer messages before those that were lost. */
@@ -20,8 +25,8 @@ abstract class NatsLink implements Link, ErrorListener {
     private static final int MOST_DISCOVERED = 64;
 
     final Site site;
-    Connection connection;
-    Inlet inlet;
+    volatile Connection connection;
+    volatile Inlet inlet;
     /** What the server or the library has said last on this connection. */
     volatile String said = "";
 
@@ -44,7 +49,13 @@ abstract class NatsLink implements Link, ErrorListener {
         said = "";
         List<String> named = List.of(settings.text("servers").strip().split("\\s*,\\s*"));
         Options.Builder options = Options.builder()
-                .servers(Stream.concat(named.stream(), discovered.stream()).toArray(String[]::new))
+                .servers(Stream.concat(named.stream(), discovered.stream())
+                        .map(HostAlias::inUrl)
+                        .toArray(String[]::new))
+                .dataPortType(SafePort.class.getName())
+                .maxControlLine(SafeFrames.MAX_LINE_BYTES)
+                // in other modes a certificate is compared with the address, and not with the name
+                .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs)
                 .connectionName(
                         site.clientName(site.isEgress() ? "producer_name_prefix" : "consumer_name_prefix") + ":0")
                 .noReconnect()
@@ -71,15 +82,21 @@ abstract class NatsLink implements Link, ErrorListener {
                 || settings.flag("tls_first")
                 || settings.has("root_certificates")
                 || settings.has("client_cert")
-                || settings.text("servers").contains("tls://")) {
-            // in other modes the certificate is compared with the address, and not with the name
-            options.sslContext(site.tls("root_certificates"))
-                    .hostnameResolveMode(Options.HostnameResolveMode.HappyEyeballs);
+                || settings.text("servers").matches("(?is).*\\b(tls|wss)://.*")) {
+            options.sslContext(site.tls("root_certificates"));
         }
         logIn(settings, options);
         try {
             connection = Nats.connect(options.build());
         } catch (IOException e) {
+            if (!settings.flag("tls_first")
+                    && !said.startsWith("the server says")
+                    && !ServerUrl.of(settings).scheme().equals("wss")) {
+                site.checkForTls(Options.DEFAULT_PORT, "set tls_first = true");
+            }
+            if (said.contains("SSL required by server")) {
+                throw new IOException("the server seems to expect TLS; use tls:// or set tls_required = true");
+            }
             throw new IOException(said.isEmpty() ? "no server of NATS takes the connection" : said);
         }
         if (!settings.flag("ignore_discovered_servers")) {
@@ -120,6 +137,14 @@ abstract class NatsLink implements Link, ErrorListener {
     public void exceptionOccurred(Connection which, Exception failure) {
         if (!said.startsWith("the server says")) {
             said = Words.of(failure);
+        }
+    }
+
+    /** The limits of a consumer may have changed; a new connection reads them. */
+    @Override
+    public void pullStatusWarning(Connection which, JetStreamSubscription subscription, Status status) {
+        if (which == connection && String.valueOf(status.getMessage()).startsWith(Status.EXCEEDED_MAX_PREFIX)) {
+            inlet.fail(new IOException("the server rejects the request for messages: " + status.getMessage()));
         }
     }
 

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.nats.client.Connection;
 import io.nats.client.JetStreamApiException;
+import io.nats.client.JetStreamManagement;
 import io.nats.client.Message;
 import io.nats.client.api.PublishAck;
 import io.nats.client.api.StreamInfo;
@@ -21,6 +22,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
+import org.rmqtt.bridge.MissingDestinations;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.Placeholders;
@@ -35,8 +37,6 @@ final class NatsOut extends NatsLink {
     private static final Pattern FORBIDDEN = Pattern.compile("Permissions Violation for Publish to \"(.*)\"");
     /** The server ends the connection at a line of more than 4 KB. */
     private static final int LONGEST_SUBJECT = 3900;
-    /** The message, or its headers, are larger than the stream takes. */
-    private static final Set<Integer> NEVER = Set.of(10_054, 10_097);
 
     private static final int NOT_FOR_ACCOUNT = 10_039;
 
@@ -48,6 +48,11 @@ final class NatsOut extends NatsLink {
 
     private final Map<String, Parcel> unanswered = new ConcurrentHashMap<>();
     private final List<Parcel> unconfirmed = new ArrayList<>();
+    private final MissingDestinations missing;
+
+    /** For each entry the subject that a stream acknowledged last. */
+    private final Map<Integer, String> acknowledged = new ConcurrentHashMap<>();
+
     private String inbox;
     private long number;
     private long lookedNanos;
@@ -56,6 +61,7 @@ final class NatsOut extends NatsLink {
 
     NatsOut(Site site) {
         super(site);
+        missing = new MissingDestinations(site.timeout());
         entries = site.settings().entries().stream()
                 .map(entry -> new Entry(
                         new Placeholders(entry.text("remote.topic")),
@@ -100,6 +106,7 @@ final class NatsOut extends NatsLink {
         }
         parcel.note(subject);
         if (entry.isStored == null ? isStored(subject) : entry.isStored) {
+            checkStream(parcel, subject);
             String replyTo = inbox() + ++number;
             unanswered.put(replyTo, parcel);
             connection.publish(subject, replyTo, headers, payload);
@@ -108,6 +115,23 @@ final class NatsOut extends NatsLink {
             unconfirmed.add(parcel);
         }
         return true;
+    }
+
+    /** Refuses a subject that has been without a stream for long while another subject of its entry has one. */
+    private void checkStream(Parcel parcel, String subject) throws IOException, JetStreamApiException {
+        String other = acknowledged.get(parcel.route());
+        if (other != null && missing.isOverdue(subject)) {
+            JetStreamManagement streams = connection.jetStreamManagement(jetStream());
+            if (!streams.getStreamNames(subject).isEmpty()) {
+                missing.found(subject);
+            } else if (!streams.getStreamNames(other).isEmpty()) {
+                throw new IllegalArgumentException("no stream takes the subject " + subject);
+            }
+        }
+    }
+
+    private boolean isTemplated(Parcel parcel) {
+        return !entries.get(parcel.route()).subject.names().isEmpty();
     }
 
     private String inbox() {
@@ -172,14 +196,19 @@ final class NatsOut extends NatsLink {
             return;
         }
         if (answer.isStatusMessage()) {
+            if (isTemplated(parcel)) {
+                missing.missed(String.valueOf(parcel.note()));
+            }
             its.fail(new IOException("no stream takes the subject " + parcel.note()));
             return;
         }
         try {
             new PublishAck(answer);
+            acknowledged.put(parcel.route(), String.valueOf(parcel.note()));
             parcel.delivered();
         } catch (JetStreamApiException e) {
-            if (NEVER.contains(e.getApiErrorCode())) {
+            JetStreamError error = JetStreamError.of(e.getApiErrorCode(), String.valueOf(e.getErrorDescription()));
+            if (error == JetStreamError.MESSAGE || error == JetStreamError.STREAM && isTemplated(parcel)) {
                 parcel.refused(e.getErrorDescription());
             } else {
                 its.fail(e);
@@ -199,7 +228,7 @@ final class NatsOut extends NatsLink {
         if (subject.find()) {
             unanswered.forEach((replyTo, parcel) -> {
                 if (subject.group(1).equals(parcel.note())
-                        && !entries.get(parcel.route()).subject.names().isEmpty()
+                        && isTemplated(parcel)
                         && unanswered.remove(replyTo, parcel)) {
                     parcel.refused(error);
                 }

@@ -3,15 +3,18 @@ package org.rmqtt.bridge.pulsar;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.pulsar.client.api.Consumer;
 import org.apache.pulsar.client.api.ConsumerBuilder;
 import org.apache.pulsar.client.api.DeadLetterPolicy;
 import org.apache.pulsar.client.api.Message;
 import org.apache.pulsar.client.api.MessageId;
+import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.RegexSubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionMode;
@@ -25,6 +28,8 @@ import org.rmqtt.bridge.settings.Table;
 final class PulsarIn extends PulsarLink {
     private static final int POLL_MILLIS = 200;
     private static final int BATCH = 500;
+    private static final int BURST_MESSAGES = 131_072;
+    private static final int BURST_BYTES = 32 << 20;
 
     private final List<Consumer<byte[]>> consumers = new ArrayList<>();
 
@@ -64,6 +69,7 @@ final class PulsarIn extends PulsarLink {
                 consume(
                         entry,
                         i,
+                        pattern.pattern().startsWith("non-"),
                         client.newConsumer()
                                 .topicsPattern(pattern)
                                 .subscriptionTopicsMode(
@@ -75,8 +81,10 @@ final class PulsarIn extends PulsarLink {
                                                 .toSeconds(),
                                         TimeUnit.SECONDS));
             }
-            if (!named.isEmpty()) {
-                consume(entry, i, client.newConsumer().topics(named));
+            Map<Boolean, List<String>> kinds =
+                    named.stream().collect(Collectors.groupingBy(topic -> topic.startsWith("non-persistent://")));
+            for (Map.Entry<Boolean, List<String>> kind : kinds.entrySet()) {
+                consume(entry, i, kind.getKey(), client.newConsumer().topics(kind.getValue()));
             }
         }
     }
@@ -90,7 +98,8 @@ final class PulsarIn extends PulsarLink {
                 + ".*");
     }
 
-    private void consume(Table entry, int index, ConsumerBuilder<byte[]> builder) throws Exception {
+    private void consume(Table entry, int index, boolean isNonPersistent, ConsumerBuilder<byte[]> builder)
+            throws Exception {
         String name = site.clientName("consumer_name_prefix") + ":" + index;
         builder.consumerName(name)
                 .subscriptionName(
@@ -128,16 +137,42 @@ final class PulsarIn extends PulsarLink {
                     .maxRedeliverCount(entry.number("remote.dead_letter_policy.max_redeliver_count"))
                     .build());
         }
+        BurstBuffer<Message<byte[]>> burst = isNonPersistent ? buffer(builder) : null;
         Consumer<byte[]> consumer = await(builder.subscribeAsync());
         consumers.add(consumer);
-        inlet.keepReading(new Source(consumer, inlet, new LocalCopies(entry), name, givesBack)::read);
+        Receiver receiver = isNonPersistent ? burst::poll : millis -> consumer.receive(millis, TimeUnit.MILLISECONDS);
+        inlet.keepReading(new Source(consumer, receiver, inlet, new LocalCopies(entry), name, givesBack)::read);
     }
 
-    private record Source(Consumer<byte[]> consumer, Inlet inlet, LocalCopies copies, String name, boolean givesBack) {
+    /** The server drops a non-persistent message for which the consumer has not asked in advance, so it asks for many and never waits. */
+    private BurstBuffer<Message<byte[]>> buffer(ConsumerBuilder<byte[]> builder) {
+        BurstBuffer<Message<byte[]>> burst = new BurstBuffer<>(BURST_MESSAGES, BURST_BYTES);
+        builder.autoScaledReceiverQueueSizeEnabled(false)
+                .receiverQueueSize(BURST_MESSAGES)
+                .maxTotalReceiverQueueSizeAcrossPartitions(BURST_MESSAGES)
+                .messageListener((consumer, message) -> {
+                    if (!burst.offer(message, message.size())) {
+                        site.dropped(1);
+                    }
+                });
+        return burst;
+    }
+
+    private interface Receiver {
+        Message<byte[]> receive(int millis) throws PulsarClientException, InterruptedException;
+    }
+
+    private record Source(
+            Consumer<byte[]> consumer,
+            Receiver receiver,
+            Inlet inlet,
+            LocalCopies copies,
+            String name,
+            boolean givesBack) {
         void read() throws Exception {
             List<MessageId> taken = new ArrayList<>();
             for (int i = 0; i < BATCH; i++) {
-                Message<byte[]> message = consumer.receive(i == 0 ? POLL_MILLIS : 1, TimeUnit.MILLISECONDS);
+                Message<byte[]> message = receiver.receive(i == 0 ? POLL_MILLIS : 1);
                 if (message == null) {
                     break;
                 }

@@ -1,6 +1,9 @@
 package org.rmqtt.bridge.pulsar;
 
+import java.net.UnknownHostException;
 import java.util.List;
+import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -11,9 +14,11 @@ import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SizeUnit;
+import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.rmqtt.bridge.settings.Table;
 
 /** A client of Pulsar, which connects again and sends again by itself. */
@@ -37,7 +42,7 @@ abstract class PulsarLink implements Link {
         int millis = (int) site.timeout().toMillis();
         inlet = site.inlet();
         ClientBuilder builder = PulsarClient.builder()
-                .serviceUrl(settings.text("servers"))
+                .serviceUrl(serviceUrl(settings.text("servers")))
                 .ioThreads(1)
                 .listenerThreads(1)
                 .operationTimeout(millis, TimeUnit.MILLISECONDS)
@@ -61,10 +66,32 @@ abstract class PulsarLink implements Link {
             default -> {}
         }
         client = builder.build();
-        await(client.getPartitionsForTopic(someTopic(), false)
-                .exceptionallyCompose(failure -> isMissing(failure)
-                        ? CompletableFuture.completedFuture(List.of())
-                        : CompletableFuture.failedFuture(failure)));
+        try {
+            await(client.getPartitionsForTopic(someTopic(), false)
+                    .exceptionallyCompose(failure -> isMissing(failure)
+                            ? CompletableFuture.completedFuture(List.of())
+                            : CompletableFuture.failedFuture(failure)));
+        } catch (ExecutionException | TimeoutException e) {
+            String scheme = ServerUrl.of(settings).scheme();
+            if (scheme.matches("pulsar|http")) {
+                site.checkForTls(scheme.equals("http") ? 80 : 6650, "use pulsar+ssl:// or https://");
+            }
+            throw e;
+        }
+    }
+
+    /** The client takes a scheme in lower case only, and no host name with an underscore, so such a name is replaced by its address. */
+    static String serviceUrl(String servers) throws UnknownHostException {
+        String[] parts = servers.strip().split("://", 2);
+        StringJoiner hosts = new StringJoiner(",", parts[0].toLowerCase(Locale.ROOT) + "://", "");
+        for (String server : parts[1].split("\\s*[,;]\\s*")) {
+            String host = ServerUrl.parse(server).orElseThrow().host();
+            hosts.add(
+                    HostAlias.isNeeded(host.replaceFirst("\\.$", ""))
+                            ? server.replace(host, HostAlias.resolve(host))
+                            : server);
+        }
+        return hosts.toString();
     }
 
     /** RMQTT's names as the Java client has them. */

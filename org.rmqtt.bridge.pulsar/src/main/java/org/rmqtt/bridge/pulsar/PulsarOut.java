@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +18,6 @@ import org.apache.pulsar.client.api.BatcherBuilder;
 import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.ProducerAccessMode;
-import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
@@ -43,6 +44,9 @@ final class PulsarOut extends PulsarLink {
     private final List<Entry> entries;
     /** The one that was not used for the longest time first. */
     private final Map<Target, Producer<byte[]>> producers = new LinkedHashMap<>(16, 0.75f, true);
+
+    /** Producers whose topic has been closed to them. Any thread adds. */
+    private final Queue<Producer<byte[]>> failed = new ConcurrentLinkedQueue<>();
 
     PulsarOut(Site site) {
         super(site);
@@ -97,7 +101,10 @@ final class PulsarOut extends PulsarLink {
                     .createAsync());
         } catch (ExecutionException e) {
             // a topic that the file names is waited for; one that a publisher has made up must not stop the others
-            throw isMissing(e) && !entry.topic.names().isEmpty() ? new IllegalArgumentException(e) : e;
+            throw PulsarError.ofCreation(e) == PulsarError.TOPIC
+                            && !entry.topic.names().isEmpty()
+                    ? new IllegalArgumentException(e)
+                    : e;
         }
         producers.put(target, producer);
         return producer;
@@ -106,10 +113,10 @@ final class PulsarOut extends PulsarLink {
     @Override
     public boolean send(Parcel parcel) throws Exception {
         Entry entry = entries.get(parcel.route());
-        TypedMessageBuilder<byte[]> message = producer(
-                        new Target(parcel.route(), entry.topic.fill(name -> UNFIT.matcher(parcel.value(name))
-                                .replaceAll("-"))))
-                .newMessage()
+        Producer<byte[]> producer =
+                producer(new Target(parcel.route(), entry.topic.fill(name -> UNFIT.matcher(parcel.value(name))
+                        .replaceAll("-"))));
+        TypedMessageBuilder<byte[]> message = producer.newMessage()
                 .value(parcel.payload())
                 .eventTime(parcel.message().createdMillis());
         entry.labels.of(parcel, message::property);
@@ -126,14 +133,26 @@ final class PulsarOut extends PulsarLink {
         message.sendAsync().whenComplete((id, failure) -> {
             if (failure == null) {
                 parcel.delivered();
-            } else if (cause(failure) instanceof PulsarClientException.InvalidMessageException
-                    || cause(failure) instanceof PulsarClientException.NotAllowedException) {
+            } else if (PulsarError.ofSend(failure) == PulsarError.MESSAGE) {
+                parcel.refused(Words.of(failure));
+            } else if (PulsarError.ofSend(failure) == PulsarError.TOPIC
+                    && !entry.topic.names().isEmpty()) {
+                failed.add(producer);
                 parcel.refused(Words.of(failure));
             } else {
                 its.fail(failure);
             }
         });
         return true;
+    }
+
+    @Override
+    public void flush() {
+        for (Producer<byte[]> producer = failed.poll(); producer != null; producer = failed.poll()) {
+            if (producers.values().remove(producer)) {
+                producer.closeAsync();
+            }
+        }
     }
 
     private static String orderingKey(Entry entry, Parcel parcel) {

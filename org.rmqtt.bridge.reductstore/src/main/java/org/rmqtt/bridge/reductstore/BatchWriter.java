@@ -1,5 +1,7 @@
 package org.rmqtt.bridge.reductstore;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest;
@@ -8,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
@@ -22,7 +25,7 @@ final class BatchWriter {
 
     private static final int MOST_BYTES = 4 << 20;
     private static final int MOST_HEADER_CHARS = 32 << 10;
-    private static final Pattern NEVER = Pattern.compile("(400|413|422|431)\\b.*");
+    private static final Pattern QUOTA = Pattern.compile("\"quota_size\":\\s*([1-9]\\d{0,17})");
 
     private record Item(Parcel parcel, byte[] payload, String header) {}
 
@@ -32,6 +35,7 @@ final class BatchWriter {
     private int bytes;
     private int chars;
     private long lastMicros;
+    private long quota;
     /** Null once a message has come that the entry does not have. */
     private EntryTail tail = EntryTail.NONE;
     /** The first go one by one: a batch that was broken off may have left microseconds taken that no query shows. */
@@ -110,39 +114,51 @@ final class BatchWriter {
             body.writeBytes(item.payload);
         }
         HttpResponse<byte[]> answer =
-                link.call(request.POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())), 413, 431);
+                link.call(request.POST(HttpRequest.BodyPublishers.ofByteArray(body.toByteArray())), 413, 422, 431);
         List<Item> displaced = new ArrayList<>();
+        String failure = null;
         for (Item item : items) {
             if (answer.statusCode() == 200) {
-                if (!settle(
-                        item.parcel,
-                        answer.headers()
-                                .firstValue("x-reduct-error-" + item.parcel.note())
-                                .orElse(""))) {
-                    displaced.add(item);
-                }
+                String error = answer.headers()
+                        .firstValue("x-reduct-error-" + item.parcel.note())
+                        .orElse("");
+                failure = settle(item, error, displaced) ? failure : error;
             } else if (items.size() == 1) {
                 item.parcel.refused(ReductLink.words(answer));
             } else {
                 displaced.addAll(write(List.of(item)));
             }
         }
+        if (failure != null) {
+            throw new IOException("the server says: " + failure);
+        }
         return displaced;
     }
 
-    private boolean settle(Parcel parcel, String error) throws IOException, InterruptedException {
-        boolean isTaken = error.startsWith("409");
-        if (isTaken && !isThere(parcel)) {
+    /** Returns false if the record has to wait. */
+    private boolean settle(Item item, String error, List<Item> displaced) throws IOException, InterruptedException {
+        RecordError kind = RecordError.of(error);
+        if (kind == RecordError.NONE || kind == RecordError.TIMESTAMP_TAKEN && isThere(item.parcel)) {
+            item.parcel.delivered();
+        } else if (kind == RecordError.TIMESTAMP_TAKEN) {
+            displaced.add(item);
+        } else if (kind == RecordError.MESSAGE || kind == RecordError.QUOTA && item.payload.length > quota()) {
+            item.parcel.refused("the server says: " + error);
+        } else {
             return false;
         }
-        if (error.isEmpty() || isTaken) {
-            parcel.delivered();
-        } else if (NEVER.matcher(error).matches()) {
-            parcel.refused("the server says: " + error);
-        } else {
-            throw new IOException("the server says: " + error);
-        }
         return true;
+    }
+
+    /** The bucket's quota in bytes, read once for each connection; unlimited if the token may not read it. */
+    private long quota() throws IOException, InterruptedException {
+        if (quota == 0) {
+            String bucket = path.substring(0, path.indexOf('/', "b/".length()));
+            Matcher size = QUOTA.matcher(
+                    new String(link.call(link.request(bucket), 403).body(), UTF_8));
+            quota = size.find() ? Long.parseLong(size.group(1)) : Long.MAX_VALUE;
+        }
+        return quota;
     }
 
     /** Not if the record is broken or half written, or if the token may not read. */

@@ -1,7 +1,6 @@
 package org.rmqtt.bridge.reductstore;
 
 import java.io.IOException;
-import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -20,6 +19,7 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
+import org.rmqtt.bridge.settings.ServerUrl;
 import org.rmqtt.bridge.settings.Table;
 
 /** The connection to a server, which has its buckets made and is asked now and then whether it is there. */
@@ -44,13 +44,20 @@ final class ReductLink implements Link {
         timer = new ScheduledThreadPoolExecutor(1, task -> new Thread(task, site.name() + "-timer"));
         timer.setRemoveOnCancelPolicy(true);
         if (client == null) {
-            client = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
+            client = HttpCalls.client()
                     .executor(Runnable::run)
                     .sslContext(site.settings().flag("verify_ssl") ? site.tls("root_cert") : AnyServer.tls())
                     .build();
         }
-        call(request("info"));
+        try {
+            call(request("info"));
+        } catch (IOException e) {
+            if (ServerUrl.of(site.settings()).scheme().equals("http")
+                    && !e.getMessage().startsWith("the server says")) {
+                site.checkForTls(80, "use https://");
+            }
+            throw e;
+        }
     }
 
     @Override
@@ -76,7 +83,7 @@ final class ReductLink implements Link {
     HttpRequest.Builder request(String path) {
         Table settings = site.settings();
         HttpRequest.Builder request = HttpRequest.newBuilder(
-                URI.create(settings.text("servers").replaceFirst("/+$", "") + "/api/v1/" + path));
+                HttpCalls.url(settings.text("servers").replaceFirst("/+$", "") + "/api/v1/" + path));
         return settings.has("api_token")
                 ? request.header("Authorization", "Bearer " + settings.text("api_token"))
                 : request;

@@ -21,6 +21,7 @@ public final class Schema {
     static final String ENTRIES = "entries.";
     private static final Pattern PATH = Pattern.compile("bridges\\.(\\d{1,4})\\.(?:entries\\.(\\d{1,4})\\.)?(.+)");
     private static final Set<String> OF_TASKS = Set.of("task_concurrency_limit", "task_queue_capacity");
+    private static final Pattern LIST = Pattern.compile("bridges(\\.\\d+\\.entries)?");
 
     /** How bad a finding is. */
     public enum Kind {
@@ -90,6 +91,9 @@ public final class Schema {
         // by bridge and entry; the values of the bridge itself are those of entry -1
         Map<Integer, Map<Integer, Map<String, Object>>> all = new TreeMap<>();
         new TreeMap<>(properties).forEach((path, written) -> {
+            if (LIST.matcher(path).matches() && isEmptyList(written)) {
+                return;
+            }
             Matcher parts = PATH.matcher(path);
             BridgeKey key = parts.matches() ? key((parts.group(2) == null ? "" : ENTRIES) + parts.group(3)) : null;
             Object value = convert(path, key, written, findings);
@@ -108,6 +112,12 @@ public final class Schema {
             complete(bridges, findings);
         }
         return new Reading(bridges, findings);
+    }
+
+    private static boolean isEmptyList(Object value) {
+        return value instanceof Object[] array
+                ? array.length == 0
+                : value instanceof Collection<?> list && list.isEmpty();
     }
 
     /** The keys that have an effect in the first bridge, its first entry, and all tables that some paths are in. */

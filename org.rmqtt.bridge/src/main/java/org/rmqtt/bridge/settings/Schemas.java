@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 
@@ -66,9 +67,13 @@ public final class Schemas {
             text("server")
                     .needed()
                     .checked(
-                            server -> server.matches(
-                                    "(?i)((tcp|tls|ssl|mqtts?)://)?(\\[[\\w:.]+]|[\\w.-]+)(:\\d{1,5})?/?"),
-                            "such as tcp://host:1883 or tls://host:8883"),
+                            server -> !server.contains("@")
+                                    && ServerUrl.parse(server)
+                                            .filter(url -> url.scheme().matches("wss?")
+                                                    || url.scheme().matches("|tcp|tls|ssl|mqtts?")
+                                                            && url.path().length() <= 1)
+                                            .isPresent(),
+                            "such as tcp://host:1883, tls://host:8883 or wss://host/mqtt"),
             text("client_id_prefix"),
             text("client_id"),
             text("username"),
@@ -76,6 +81,7 @@ public final class Schemas {
             text("root_cert"),
             text("client_cert"),
             text("client_key"),
+            text("client_key_password"),
             duration("connect_timeout", "100ms", "1h", "20s"),
             duration("keepalive", "0", "65535s", "60s"),
             word("mqtt_ver", "v4", "v5", "v3"),
@@ -91,6 +97,8 @@ public final class Schemas {
             text("v5.last_will.response_topic"),
             text("v5.last_will.correlation_data"),
             texts("topics").checked(TopicLine::parse),
+            texts("alpn").checked(name -> name.matches("[!-~]{1,255}"), "a protocol name such as mqtt"),
+            whole("max_qos", 0, 2, 2),
             flag("try_private", true),
             flag("sync_retained", true),
             whole("message_channel_capacity", 1, MANY, null),
@@ -119,7 +127,9 @@ public final class Schemas {
             localTopic("remote.topic"));
 
     private static final List<BridgeKey> KAFKA = List.of(
-            texts("servers").needed(),
+            texts("servers")
+                    .needed()
+                    .checked(list -> ServerUrl.areAll(list, url -> url.path().isEmpty()), "such as host:9092"),
             text("client_id_prefix"),
             text("properties.*"),
             unused("concurrent_client_limit", ONE));
@@ -142,7 +152,11 @@ public final class Schemas {
             localTopic("kafka.key", "remote.topic", "remote.properties.NAME"));
 
     private static final List<BridgeKey> NATS = List.of(
-            texts("servers").needed(),
+            texts("servers")
+                    .needed()
+                    .checked(
+                            list -> ServerUrl.areAll(list, url -> url.scheme().matches("|nats|tls|opentls|wss?")),
+                            "such as nats://host:4222"),
             text("producer_name_prefix"),
             text("consumer_name_prefix"),
             flag("no_echo", false),
@@ -155,6 +169,7 @@ public final class Schemas {
             text("root_certificates"),
             text("client_cert"),
             text("client_key"),
+            text("client_key_password"),
             text("auth.jwt"),
             text("auth.jwt_seed"),
             text("auth.nkey"),
@@ -179,7 +194,10 @@ public final class Schemas {
     private static final List<BridgeKey> PULSAR = List.of(
             text("servers")
                     .needed()
-                    .checked(url -> url.matches("(pulsar(\\+ssl)?|https?)://.+"), "such as pulsar://host:6650"),
+                    .checked(
+                            list -> list.matches("(?i)(pulsar(\\+ssl)?|https?)://.+")
+                                    && ServerUrl.areAll(list.replace(';', ','), url -> true),
+                            "such as pulsar://host:6650"),
             text("producer_name_prefix"),
             text("consumer_name_prefix"),
             word("auth.name", "none", "token", "oauth2"),
@@ -225,7 +243,11 @@ public final class Schemas {
             unused("entries.remote.consumer_id", "the client counts its consumers itself"));
 
     private static final List<BridgeKey> REDUCT = List.of(
-            text("servers").needed().checked(url -> url.matches("https?://[^\\s@]+"), "such as http://host:8383"),
+            text("servers")
+                    .needed()
+                    .checked(
+                            url -> !url.contains("@") && HttpCalls.url(url).getRawQuery() == null,
+                            "such as http://host:8383"),
             text("producer_name_prefix"),
             text("api_token").checked(token -> token.matches("[ -~]+"), "printable ASCII"),
             flag("verify_ssl", true),

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,7 @@ final class FeedConnection extends InnerConnection {
     /** What is not acknowledged, the oldest first. */
     private final Set<Part> parts = new LinkedHashSet<>();
 
+    private final Set<String> retainedDue = new HashSet<>();
     private Part filling;
     private int messages;
     private long bytes;
@@ -120,21 +122,26 @@ final class FeedConnection extends InnerConnection {
     void subscribe() {
         onLoop(() -> {
             if (!isSubscribed()) {
-                ask(new Subscribe(
-                        1,
-                        settings.filters().stream()
-                                .map(filter -> new Subscribe.Entry(
-                                        filter,
-                                        new SubscriptionOptions(
-                                                QoS.AT_LEAST_ONCE,
-                                                false,
-                                                true,
-                                                settings.retained().contains(filter) ? 0 : 2,
-                                                0)))
-                                .toList(),
-                        PropertySet.NONE));
+                subscribe(settings.filters(), settings.retained());
             }
         });
+    }
+
+    private void subscribe(Set<String> filters, Set<String> withRetained) {
+        ask(new Subscribe(
+                1,
+                filters.stream()
+                        .map(filter -> new Subscribe.Entry(
+                                filter,
+                                new SubscriptionOptions(
+                                        QoS.AT_LEAST_ONCE, false, true, withRetained.contains(filter) ? 0 : 2, 0)))
+                        .toList(),
+                PropertySet.NONE));
+    }
+
+    /** Subscribes to these again when no other request is in flight. */
+    void addRetained(Set<String> filters) {
+        onLoop(() -> retainedDue.addAll(filters));
     }
 
     void unsubscribe(List<String> filters) {
@@ -162,6 +169,11 @@ final class FeedConnection extends InnerConnection {
         onLoop(() -> {
             if (isConnected()) {
                 isFlowing = flows;
+                if (isSubscribed && !isAsking && !retainedDue.isEmpty()) {
+                    Set<String> due = Set.copyOf(retainedDue);
+                    retainedDue.clear();
+                    subscribe(due, due);
+                }
                 goOn();
                 look();
             }

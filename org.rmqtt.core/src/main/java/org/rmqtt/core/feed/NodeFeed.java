@@ -1,9 +1,11 @@
 package org.rmqtt.core.feed;
 
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -117,6 +119,12 @@ final class NodeFeed implements Feed {
                         .min()
                         .orElse(0),
                 all.stream().mapToLong(Feed.Queue::dropped).sum());
+    }
+
+    @Override
+    public void addRetained(Set<String> filters) {
+        Set<String> own = filters.stream().filter(settings.filters()::contains).collect(Collectors.toSet());
+        connections().forEach(open -> open.addRetained(own));
     }
 
     @Override

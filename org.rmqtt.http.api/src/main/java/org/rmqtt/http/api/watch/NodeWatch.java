@@ -59,14 +59,18 @@ public record NodeWatch(
                 .filter(plugin -> plugin.state() == PluginView.State.FAILED)
                 .forEach(plugin -> found.add(
                         new Finding("plugin", plugin.name(), plugin.name() + " has failed: " + plugin.detail())));
-        bridges.get().stream()
-                .map(BridgeControl::view)
-                .filter(bridge -> bridge.state() == BridgeControl.State.DOWN)
-                .forEach(bridge -> found.add(new Finding(
-                        "bridge",
-                        bridge.plugin() + "/" + bridge.name(),
-                        "bridge " + bridge.name() + " is down: " + bridge.lastError())));
+        bridges.get().forEach(bridge -> bridge(bridge).ifPresent(found::add));
         return found;
+    }
+
+    private static Optional<Finding> bridge(BridgeControl control) {
+        BridgeControl.View bridge = control.view();
+        String trouble =
+                bridge.state() == BridgeControl.State.DOWN ? "is down: " + bridge.lastError() : control.warning();
+        return trouble.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        "bridge", bridge.plugin() + "/" + bridge.name(), "bridge " + bridge.name() + " " + trouble));
     }
 
     private List<Finding> troubles(ClusterView cluster) {

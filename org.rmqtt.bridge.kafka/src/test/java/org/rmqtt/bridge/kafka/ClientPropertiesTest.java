@@ -1,0 +1,37 @@
+package org.rmqtt.bridge.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.util.Map;
+import org.apache.kafka.clients.producer.ProducerConfig;
+import org.junit.jupiter.api.Test;
+
+class ClientPropertiesTest {
+    @Test
+    void theOauthPropertiesOfLibrdkafkaAreTranslated() throws GeneralSecurityException {
+        Map<String, String> written = Map.of(
+                "sasl.oauthbearer.method",
+                "oidc",
+                "sasl.oauthbearer.client.id",
+                "id",
+                "sasl.oauthbearer.client.secret",
+                "s",
+                "sasl.oauthbearer.extensions",
+                "logicalCluster=a\"b",
+                "sasl.oauthbearer.token.endpoint.url",
+                "https://idp.example/token");
+        Map<String, Object> java = new ClientProperties(written, Path::of).only(ProducerConfig.configNames());
+        assertThat(java)
+                .containsEntry("sasl.mechanism", "OAUTHBEARER")
+                .containsEntry("sasl.oauthbearer.client.credentials.client.id", "id")
+                .containsEntry("sasl.oauthbearer.client.credentials.client.secret", "s");
+        assertThat(java.get("sasl.jaas.config")).asString().endsWith("required extension_logicalCluster=\"a\\\"b\";");
+    }
+
+    @Test
+    void serversGetTheDefaultPort() {
+        assertThat(ClientProperties.bootstrapServers("kafka_1, SSL://[::1]:1")).isEqualTo("kafka_1:9092,[::1]:1");
+    }
+}

@@ -1,0 +1,107 @@
+package org.rmqtt.bridge.mqtt;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.MessageToMessageCodec;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpClientCodec;
+import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpObjectAggregator;
+import io.netty.handler.codec.http.websocketx.BinaryWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolConfig;
+import io.netty.handler.codec.http.websocketx.WebSocketClientProtocolHandler;
+import io.netty.handler.codec.http.websocketx.WebSocketFrame;
+import io.netty.handler.ssl.SslHandler;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.ServerUrl;
+
+/** The layers between the socket and MQTT that the key {@code server} asks for: TLS, WebSocket, both or none. */
+record Transport(ServerUrl server) {
+    private static final int MAX_HANDSHAKE_BYTES = 16 * 1024;
+
+    /** Servers limit the size of a frame, and a packet may span frames. */
+    private static final int FRAME_BYTES = 32 * 1024;
+
+    boolean isTls() {
+        return server.scheme().matches("tls|ssl|mqtts|wss");
+    }
+
+    boolean isWebSocket() {
+        return server.scheme().startsWith("ws");
+    }
+
+    int port() {
+        return server.port(isWebSocket() ? isTls() ? 443 : 80 : isTls() ? 8883 : 1883);
+    }
+
+    /** The handlers of one connection. Those behind them see the channel become active when MQTT can be sent. */
+    List<ChannelHandler> handlers(Site site) {
+        List<ChannelHandler> handlers = new ArrayList<>();
+        if (isTls()) {
+            SSLEngine engine = site.tls("root_cert").createSSLEngine(server.host(), port());
+            engine.setUseClientMode(true);
+            SSLParameters parameters = engine.getSSLParameters();
+            parameters.setApplicationProtocols(site.settings().texts("alpn").toArray(String[]::new));
+            if (HostAlias.isNeeded(server.host())) {
+                parameters.setServerNames(List.of(HostAlias.serverName(server.host())));
+            }
+            engine.setSSLParameters(parameters);
+            handlers.add(new SslHandler(engine));
+        }
+        if (isWebSocket()) {
+            handlers.addAll(List.of(
+                    new HttpClientCodec(),
+                    new HttpObjectAggregator(MAX_HANDSHAKE_BYTES),
+                    new WebSocketClientProtocolHandler(handshake(site)),
+                    new Frames()));
+        }
+        return handlers;
+    }
+
+    private WebSocketClientProtocolConfig handshake(Site site) {
+        String host = server.bracketedHost() + (server.port() == 0 ? "" : ":" + server.port());
+        return WebSocketClientProtocolConfig.newBuilder()
+                .webSocketUri(HostAlias.inUrl(
+                        server.scheme() + "://" + host + (server.path().isEmpty() ? "/mqtt" : server.path())))
+                .customHeaders(new DefaultHttpHeaders().set(HttpHeaderNames.HOST, host))
+                .generateOriginHeader(false)
+                .subprotocol(site.settings().text("mqtt_ver").equals("v3") ? "mqttv3.1" : "mqtt")
+                .maxFramePayloadLength(Site.maxFrameBytes())
+                .handshakeTimeoutMillis(
+                        site.settings().duration("connect_timeout").toMillis())
+                .build();
+    }
+
+    private static final class Frames extends MessageToMessageCodec<WebSocketFrame, ByteBuf> {
+        @Override
+        public void channelActive(ChannelHandlerContext context) {}
+
+        @Override
+        public void userEventTriggered(ChannelHandlerContext context, Object event) {
+            if (event == WebSocketClientProtocolHandler.ClientHandshakeStateEvent.HANDSHAKE_COMPLETE) {
+                context.fireChannelActive();
+            } else {
+                context.fireUserEventTriggered(event);
+            }
+        }
+
+        @Override
+        protected void encode(ChannelHandlerContext context, ByteBuf bytes, List<Object> frames) {
+            do {
+                frames.add(new BinaryWebSocketFrame(
+                        bytes.readRetainedSlice(Math.min(FRAME_BYTES, bytes.readableBytes()))));
+            } while (bytes.isReadable());
+        }
+
+        @Override
+        protected void decode(ChannelHandlerContext context, WebSocketFrame frame, List<Object> bytes) {
+            bytes.add(frame.content().retain());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package io.nats.client.impl;
+
+import io.nats.client.support.NatsUri;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URISyntaxException;
+import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.nats.SafeFrames;
+
+/** The socket of a NATS connection. It reads through {@link SafeFrames}, and connects to the host behind a {@link HostAlias}. It is in the package of the client library because {@link #connect} takes a type that is not public. */
+public final class SafePort extends SocketDataPortWithWriteTimeout {
+    private final SafeFrames frames = new SafeFrames(
+            new InputStream() {
+                @Override
+                public int read() throws IOException {
+                    return in.read();
+                }
+
+                @Override
+                public int read(byte[] target, int offset, int length) throws IOException {
+                    return in.read(target, offset, length);
+                }
+            },
+            Site.maxFrameBytes());
+
+    /** The client library creates it. */
+    public SafePort() {}
+
+    @Override
+    public void connect(NatsConnection to, NatsUri url, long timeoutNanos) throws IOException {
+        String name = HostAlias.reveal(url.getHost());
+        if (name.equals(url.getHost())) {
+            super.connect(to, url, timeoutNanos);
+            return;
+        }
+        try {
+            super.connect(
+                    to, new NatsUri(url.toString().replace(url.getHost(), HostAlias.resolve(name))), timeoutNanos);
+        } catch (URISyntaxException e) {
+            throw new IOException(e.getReason());
+        }
+        host = name;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        return frames.read(target, offset, length);
+    }
+}
