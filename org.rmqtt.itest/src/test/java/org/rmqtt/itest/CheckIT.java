@@ -88,4 +88,28 @@ class CheckIT {
         assertThat(check(2, write("rmqtt.toml", "\nlog.level = 'info"))).contains("rmqtt.toml:2");
         assertThat(check(2, directory.resolve("none.toml"))).contains("is not there");
     }
+
+    @Test
+    void emptyListsAreValid() throws Exception {
+        write("plugins/rmqtt-bridge-egress-mqtt.toml", "bridges = []");
+        write("plugins/rmqtt-bridge-egress-nats.toml", "[[bridges]]\nentries = []");
+        write("plugins/rmqtt-web-hook.toml", "urls = ['http://hook_1/']\nrule.client_connected = []");
+        check(0, write("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'"));
+    }
+
+    @Test
+    void findsWhatWouldNotStartOrWouldDropMessages() throws Exception {
+        assertThat(
+                        check(
+                                1,
+                                write(
+                                        "rmqtt.toml",
+                                        "listener.tls.a = { addr = '127.0.0.1:1', cert = 'a', key = 'a', ciphers = 'HIGH', max_mqueue_len = 0 }")))
+                .contains("ciphers has HIGH", "max_mqueue_len = 0 does not mean unlimited");
+        write("plugins/rmqtt-auth-http.toml", "http_auth_req.url = 'http://u:hidden@a b/'");
+        write("plugins/rmqtt-web-hook.toml", "rule.client_connected = [{ action = 'a', urls = ['htp://a'] }]");
+        assertThat(check(2, write("rmqtt.toml", "plugins.default_startups = ['rmqtt-auth-http', 'rmqtt-web-hook']")))
+                .contains("rmqtt-auth-http.toml:1", "rmqtt-web-hook.toml:1")
+                .doesNotContain("hidden");
+    }
 }

@@ -4,16 +4,21 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.bridge.Bridged.entry;
 
+import com.google.gson.JsonObject;
+import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -27,6 +32,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Await;
 
 @EnabledIf("isThere")
 @Tag("long")
@@ -34,7 +40,9 @@ class KafkaIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();
 
-    KafkaIT() throws IOException {
+    private final TokenIssuer issuer = new TokenIssuer();
+
+    KafkaIT() throws IOException, GeneralSecurityException {
         super("kafka", true);
     }
 
@@ -45,6 +53,9 @@ class KafkaIT extends Outages {
     @Override
     Server server() throws Exception {
         Certificates.AUTHORITY.files(folder);
+        String jwks = Files.writeString(folder.resolve("jwks.json"), issuer.jwks())
+                .toUri()
+                .toString();
         Files.writeString(
                 folder.resolve("both.pem"),
                 Files.readString(folder.resolve("node.key")) + Files.readString(folder.resolve("node.pem")));
@@ -57,7 +68,12 @@ controller.quorum.bootstrap.servers=127.0.0.1:%2$d
 listeners=PLAINTEXT://127.0.0.1:%1$d,CONTROLLER://127.0.0.1:%2$d,SASL_SSL://127.0.0.1:%3$d
 controller.listener.names=CONTROLLER
 listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,SASL_SSL:SASL_SSL
-sasl.enabled.mechanisms=PLAIN
+sasl.enabled.mechanisms=PLAIN,OAUTHBEARER
+listener.name.sasl_ssl.oauthbearer.sasl.jaas.config=org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="kafka";
+listener.name.sasl_ssl.oauthbearer.sasl.server.callback.handler.class=org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler
+sasl.oauthbearer.jwks.endpoint.url=%4$s
+sasl.oauthbearer.expected.audience=kafka
+sasl.oauthbearer.expected.issuer=idp
 listener.name.sasl_ssl.plain.sasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required user_anna='a";b';
 ssl.keystore.type=PEM
 ssl.keystore.location=both.pem
@@ -69,7 +85,7 @@ group.initial.rebalance.delay.ms=0
 broker.session.timeout.ms=3000
 broker.heartbeat.interval.ms=500
 """
-                        .formatted(port, BrokerProcess.freePort(), securePort));
+                        .formatted(port, BrokerProcess.freePort(), securePort, jwks));
         Tools.run(
                 folder,
                 Server.java(
@@ -77,7 +93,12 @@ broker.heartbeat.interval.ms=500
                                 "kafka.tools.StorageTool format --standalone -t AAAAAAAAAAAAAAAAAAAAAQ -c kafka.properties")
                         .toArray(String[]::new));
         return new Server(
-                folder, "Kafka Server started", Map.of(), Server.java("kafka", "kafka.Kafka kafka.properties"));
+                folder,
+                "Kafka Server started",
+                Map.of(),
+                Server.java(
+                        "kafka",
+                        "-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=" + jwks + " kafka.Kafka kafka.properties"));
     }
 
     @Override
@@ -249,5 +270,104 @@ broker.heartbeat.interval.ms=500
         assertThat(broker.api.get("/plugins/1/rmqtt-bridge-egress-kafka/config").text())
                 .contains("anna")
                 .doesNotContain("not-hers");
+    }
+
+    @Test
+    void logsInWithOauthClientCredentials() throws Exception {
+        HttpServer idp = issuer.serve("bridge:its-secret");
+        try (Probe probe = new Probe("p", broker.port())) {
+            broker.set(
+                    egress,
+                    Bridged.bridge(
+                                    "oauth",
+                                    "servers = '127.0.0.1:" + securePort
+                                            + "'; [bridges.properties]; 'security.protocol' = 'sasl_ssl'; 'ssl.ca.location' = '"
+                                            + folder.resolve("authority.pem")
+                                            + "'; 'sasl.oauthbearer.method' = 'oidc'; 'sasl.oauthbearer.client.id' = 'bridge'; 'sasl.oauthbearer.client.secret' = 'its-secret'; "
+                                            + "'sasl.oauthbearer.token.endpoint.url' = 'http://127.0.0.1:"
+                                            + idp.getAddress().getPort() + "/token'")
+                            + entry("local.topic_filter = 'oauth'; remote.topic = 'oauth'"));
+            probe.publish("oauth", "in");
+            broker.await(egress + "/oauth", "sent", 1);
+        } finally {
+            idp.stop(0);
+        }
+        assertThat(broker.process.output()).doesNotContain("its-secret");
+    }
+
+    @Test
+    void aTlsPortIsNamedAsSuch() throws Exception {
+        broker.set(egress, Bridged.bridge("plain", "servers = '127.0.0.1:" + securePort + "'"));
+        broker.awaitError(egress + "/plain", "the server seems to expect TLS");
+    }
+
+    @Test
+    void aTopicThatCannotBeCreatedHoldsUpNoOther() throws Exception {
+        broker.set(
+                egress,
+                bridge("names", "timeout = '1h'") + entry("local.topic_filter = 'n/#'; remote.topic = '${level.2}'"));
+        try (Probe probe = new Probe("p", broker.port(), "dead")) {
+            probe.publish("n/x_y", "1");
+            broker.await(egress + "/names", "sent", 1);
+            probe.publish("n/x.y", "2").publish("n/z", "3");
+            assertThat(Probe.users(probe.next()).get("reason")).contains("collides");
+            broker.await(egress + "/names", "sent", 2);
+        }
+    }
+
+    @Test
+    void theOffsetOfAQuietPartitionIsCommittedAgain() throws Exception {
+        send(List.of(new ProducerRecord<>("quiet", 0, "k", "v")));
+        broker.set(
+                ingress,
+                bridge("quiet", "properties.'auto.commit.interval.ms' = 100")
+                        + entry(
+                                "remote.topic = 'quiet'; remote.group_id = 'quiet'; remote.start_partition = 0; remote.offset = 'beginning'"));
+        TopicPartition partition = new TopicPartition("quiet", 0);
+        try (Admin admin = Admin.create(Map.<String, Object>of("bootstrap.servers", "127.0.0.1:" + port))) {
+            broker.await(ingress + "/quiet", "received", 1);
+            for (int expiry = 0; expiry < 3; expiry++) {
+                Await.await("the offset")
+                        .until(
+                                () -> admin.listConsumerGroupOffsets("quiet")
+                                        .partitionsToOffsetAndMetadata()
+                                        .get()
+                                        .get(partition),
+                                offset -> offset != null && offset.offset() == 1);
+                admin.deleteConsumerGroupOffsets("quiet", Set.of(partition))
+                        .all()
+                        .get();
+            }
+        }
+    }
+
+    @Test
+    void compressedRecordsCannotExhaustTheHeap() throws Exception {
+        Map<String, Object> config = Map.of(
+                "bootstrap.servers",
+                "127.0.0.1:" + port,
+                "compression.type",
+                "zstd",
+                "max.request.size",
+                1 << 30,
+                "buffer.memory",
+                1 << 30);
+        try (var producer = new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+            String megabytes = "x".repeat(4 << 20);
+            for (int i = 0; i < 80; i++) {
+                producer.send(new ProducerRecord<>("packed", 0, "k", megabytes)).get();
+            }
+            producer.send(new ProducerRecord<>("packed", 0, "k", megabytes.repeat(9)))
+                    .get();
+        }
+        broker.set(
+                ingress,
+                bridge("packed")
+                        + entry(
+                                "remote.topic = 'packed'; remote.group_id = 'packed'; remote.start_partition = 0; remote.offset = 'beginning'"));
+        JsonObject bridge = broker.await(ingress + "/packed", "state", "down");
+        broker.set(ingress, "");
+        assertThat(bridge.get("last_error").getAsString()).contains("exceed");
+        assertThat(bridge.get("received").getAsInt()).isEqualTo(80);
     }
 }

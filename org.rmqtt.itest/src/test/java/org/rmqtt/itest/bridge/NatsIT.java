@@ -11,9 +11,11 @@ import io.nats.client.NKey;
 import io.nats.client.Nats;
 import io.nats.client.PushSubscribeOptions;
 import io.nats.client.Subscription;
+import io.nats.client.api.ConsumerConfiguration;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
@@ -25,6 +27,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
+import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Peer;
 
 @EnabledIf("org.rmqtt.itest.fixture.Tools#hasNats")
 @SuppressWarnings("try") // a connection of NATS may be interrupted while it closes
@@ -203,5 +207,101 @@ authorization { users = [{nkey: %s}, {user: anna, password: hers-alone}] }
     private Server secure(String host) throws Exception {
         return new Server(folder, "Server is ready", Map.of(), List.of("nats-server", "-c", "nats.conf", "-a", host))
                 .start();
+    }
+
+    @Test
+    void twoBridgesIntoOneStreamDoNotEraseEachOther() throws Exception {
+        stream("two");
+        broker.set(
+                egress,
+                bridge("first")
+                        + entry("local.topic_filter = 'two'; remote.topic = 'two.first'")
+                        + bridge("second")
+                        + entry("local.topic_filter = 'two'; remote.topic = 'two.second'"));
+        try (Probe probe = new Probe("p", broker.port());
+                Connection nats = connect()) {
+            probe.publish("two", "both");
+            broker.await(egress + "/first", "sent", 1);
+            broker.await(egress + "/second", "sent", 1);
+            assertThat(nats.jetStreamManagement()
+                            .getStreamInfo("two")
+                            .getStreamState()
+                            .getMsgCount())
+                    .isEqualTo(2);
+        }
+    }
+
+    @Test
+    void aSubjectWithoutAStreamBecomesADeadLetterWhileOthersHaveOne() throws Exception {
+        stream("known");
+        broker.set(
+                egress,
+                bridge("made-up", "timeout = '1s'")
+                        + entry("local.topic_filter = 'm/#'; remote.topic = '${level.2}.x'; remote.jetstream = true"));
+        try (Probe probe = new Probe("p", broker.port(), "dead")) {
+            probe.publish("m/known", "1");
+            broker.await(egress + "/made-up", "sent", 1);
+            probe.publish("m/unknown", "2").publish("m/known", "3");
+            assertThat(Probe.users(probe.next())).containsEntry("reason", "no stream takes the subject unknown.x");
+            broker.await(egress + "/made-up", "sent", 2);
+        }
+    }
+
+    @Test
+    void aConsumerWithLimitsDeliversMessagesWithAnyHeader() throws Exception {
+        stream("cities");
+        try (Connection nats = connect();
+                Socket raw = new Socket("127.0.0.1", port);
+                Probe probe = new Probe("p", broker.port(), "city")) {
+            nats.jetStreamManagement()
+                    .addOrUpdateConsumer(
+                            "cities",
+                            ConsumerConfiguration.builder()
+                                    .durable("small")
+                                    .maxBatch(10)
+                                    .maxExpires(Duration.ofSeconds(2))
+                                    .build());
+            // the Java client refuses to send such a header
+            String message = "HPUB cities.a 27 28\r\nNATS/1.0\r\ncity: Z\u00fcrich\r\n\r\nx\r\n";
+            raw.getOutputStream()
+                    .write(("CONNECT {\"headers\":true,\"verbose\":false}\r\n" + message.repeat(25)).getBytes(UTF_8));
+            broker.set(
+                    ingress,
+                    bridge("small")
+                            + entry("remote.topic = 'cities.>'; remote.durable = 'small'; local.topic = 'city'"));
+            for (int i = 0; i < 25; i++) {
+                assertThat(Probe.users(probe.next())).containsEntry("city", "Z\u00fcrich");
+            }
+        }
+    }
+
+    @Test
+    void anMqttBridgeWorksBothWaysWithItsServerWhichHasNoQos2() throws Exception {
+        int mqtt = BrokerProcess.freePort();
+        Files.writeString(
+                folder.resolve("mqtt.conf"),
+                "server_name: m\nlisten: 127.0.0.1:-1\njetstream { store_dir: mqtt }\nmqtt { listen: 127.0.0.1:" + mqtt
+                        + " }");
+        try (Server nats = new Server(folder, "Server is ready", Map.of(), List.of("nats-server", "-c", "mqtt.conf"))
+                        .start();
+                Bridged near = new Bridged(folder.resolve("near"), "egress-mqtt").start()) {
+            near.set(
+                    "egress-mqtt",
+                    Bridged.bridge(
+                            "m",
+                            "server = '127.0.0.1:" + mqtt
+                                    + "'; client_id = 'near'; topics = ['up/# out 2', 'down/# in 2']"));
+            near.await("egress-mqtt/m", "state", "connected");
+            try (Peer there = Peer.of(4, "there").connect(mqtt);
+                    Client here = Client.clean("here", near.port())) {
+                there.subscribe("up/#", 1);
+                here.subscribe("down/#", 1);
+                here.publish("up/a", "exactly once", 2).publish("up/a", "behind it", 1);
+                assertThat(List.of(there.take().text(), there.take().text()))
+                        .containsExactly("exactly once", "behind it");
+                there.publish("down/a", 1, "back");
+                assertThat(here.next()).isEqualTo("down/a=back");
+            }
+        }
     }
 }

@@ -6,6 +6,10 @@ import static org.rmqtt.itest.bridge.Bridged.entry;
 
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,6 +34,8 @@ class PulsarIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();
 
+    private final int webPort = BrokerProcess.freePort();
+
     PulsarIT() throws IOException {
         super("pulsar", true);
     }
@@ -45,7 +51,7 @@ class PulsarIT extends Outages {
                 folder.resolve("pulsar.conf"),
                 Files.readString(BrokerProcess.root().resolve("org.rmqtt.itest/src/test/servers/pulsar.conf"))
                         + "brokerServicePortTls=" + securePort + "\nbrokerServicePort=" + port + "\nwebServicePort="
-                        + BrokerProcess.freePort() + "\n");
+                        + webPort + "\n");
         return new Server(
                 folder,
                 "messaging service is ready",
@@ -200,5 +206,54 @@ org.apache.pulsar.PulsarStandaloneStarter -c pulsar.conf --no-functions-worker -
         }
         broker.await(egress + "/tls", "sent", 1);
         broker.awaitError(egress + "/oauth", "OAuth 2.0 server metadata");
+    }
+
+    @Test
+    void aBurstOnANonPersistentTopicArrivesWhole() throws Exception {
+        String topic = "non-persistent://public/default/burst";
+        broker.set(ingress, bridge("burst") + entry("remote.topic = '" + topic + "'; local.topic = 'burst'"));
+        broker.await(ingress + "/burst", "state", "connected");
+        try (PulsarClient client = connect()) {
+            Producer<byte[]> producer =
+                    client.newProducer().topic(topic).enableBatching(false).create();
+            // small enough for the server's socket buffer, beyond which it drops messages for any consumer
+            for (int burst = 1; burst <= 5; burst++) {
+                Stream.generate(() -> producer.sendAsync(new byte[1]))
+                        .limit(100)
+                        .toList()
+                        .forEach(CompletableFuture::join);
+                broker.await(ingress + "/burst", "received", 100 * burst);
+            }
+        }
+    }
+
+    @Test
+    void aTerminatedTopicHoldsUpNoOther() throws Exception {
+        broker.set(egress, bridge("ended") + entry("local.topic_filter = 'e/#'; remote.topic = 'e-${level.2}'"));
+        try (Probe probe = new Probe("p", broker.port(), "dead")) {
+            probe.publish("e/old", "1");
+            broker.await(egress + "/ended", "sent", 1);
+            HttpRequest terminate = HttpRequest.newBuilder(URI.create(
+                            "http://127.0.0.1:" + webPort + "/admin/v2/persistent/public/default/e-old/terminate"))
+                    .POST(HttpRequest.BodyPublishers.noBody())
+                    .build();
+            assertThat(HttpClient.newHttpClient()
+                            .send(terminate, HttpResponse.BodyHandlers.discarding())
+                            .statusCode())
+                    .isEqualTo(200);
+            for (String text : List.of("2", "3")) {
+                assertThat(probe.publish("e/old", text).publish("e/new", text).nextText())
+                        .isEqualTo("dead=" + text);
+            }
+            broker.await(egress + "/ended", "sent", 3);
+            broker.await(egress + "/ended", "state", "connected");
+        }
+    }
+
+    @Test
+    void aTlsPortIsNamedAsSuch() throws Exception {
+        broker.set(
+                egress, Bridged.bridge("plain", "timeout = '1s'; servers = 'pulsar://127.0.0.1:" + securePort + "'"));
+        broker.awaitError(egress + "/plain", "the server seems to expect TLS");
     }
 }

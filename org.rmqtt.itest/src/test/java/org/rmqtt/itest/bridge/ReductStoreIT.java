@@ -72,11 +72,15 @@ class ReductStoreIT extends Outages {
     }
 
     private HttpResponse<String> call(String path, String body) throws Exception {
+        return call(body == null ? "GET" : "POST", path, body);
+    }
+
+    private HttpResponse<String> call(String method, String path, String body) throws Exception {
         HttpRequest.Builder request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + port + "/api/v1/b/" + path))
                 .header("Authorization", "Bearer of-the-test");
         HttpResponse<String> answer = http.send(
-                (body == null ? request : request.POST(HttpRequest.BodyPublishers.ofString(body))).build(),
+                (body == null ? request : request.method(method, HttpRequest.BodyPublishers.ofString(body))).build(),
                 HttpResponse.BodyHandlers.ofString());
         assertThat(answer.statusCode()).as(answer.headers().toString()).isIn(200, 204);
         return answer;
@@ -133,5 +137,24 @@ class ReductStoreIT extends Outages {
         assertThat(record.firstValue("x-reduct-label-from_clientid")).contains("anna");
         assertThat(call("b", null).body()).contains("FIFO", "3000000000");
         broker.awaitError(egress + "/wrong", "401");
+    }
+
+    @Test
+    void aFullBucketIsWaitedForUnlessTheRecordExceedsItsQuota() throws Exception {
+        call("full", "{\"quota_type\":\"HARD\",\"quota_size\":10000}");
+        broker.set(
+                egress,
+                bridge("full") + entry("local.topic_filter = 'full'; remote.bucket = 'full'; remote.entry = 'e'"));
+        try (Probe probe = new Probe("p", broker.port())) {
+            probe.publish("full", "x".repeat(20_000));
+            broker.await(egress + "/full", "refused", 1);
+            for (int i = 0; i < 10; i++) {
+                probe.publish("full", "x".repeat(3000));
+            }
+        }
+        broker.await(egress + "/full", "state", "down");
+        call("PUT", "full", "{\"quota_size\":1000000}");
+        assertThat(broker.await(egress + "/full", "sent", 10).get("refused").getAsInt())
+                .isOne();
     }
 }

@@ -3,8 +3,13 @@ package org.rmqtt.itest.clients;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
@@ -15,6 +20,7 @@ import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
@@ -50,6 +56,9 @@ class QuicIT {
         for (String name : List.of("plain", "mutual", "short", "edited")) {
             listener(setup, name, files);
         }
+        listener(setup, "any", files)
+                .key("listener.quic.any.addr", "'0.0.0.0:" + PORTS.get("any") + "'")
+                .key("listener.quic.any.allow_anonymous", "false");
         broker = setup.start();
     }
 
@@ -102,6 +111,20 @@ class QuicIT {
                 Peer peer = Peer.of(5, "tcp").connect(other.port())) {
             peer.ping();
             assertThat(other.output()).contains("quic.foreign stays closed: QUIC needs a native library");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "127.0.0.3"})
+    void aListenerOnAllAddressesAnswersFromTheOneThatWasAsked(String address) throws IOException {
+        // an Initial packet of an unknown version, which is answered with the supported ones
+        byte[] initial = Arrays.copyOf(HexFormat.of().parseHex("c01a2a3a4a080102030405060708080102030405060708"), 1200);
+        try (DatagramSocket socket = new DatagramSocket(0, InetAddress.getByName("127.0.0.1"))) {
+            socket.setSoTimeout(60_000);
+            socket.send(new DatagramPacket(initial, initial.length, InetAddress.getByName(address), PORTS.get("any")));
+            DatagramPacket answer = new DatagramPacket(initial, initial.length);
+            socket.receive(answer);
+            assertThat(answer.getAddress().getHostAddress()).isEqualTo(address);
         }
     }
 }

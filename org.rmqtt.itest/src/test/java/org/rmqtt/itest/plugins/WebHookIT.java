@@ -21,9 +21,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.HookServer;
+import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The plug-in rmqtt-web-hook, told to a real HTTP server and to files. */
@@ -247,5 +249,53 @@ class WebHookIT {
         broker.awaitLine(mark, line -> line.contains("rule.client_conected.0.action is not a known key"));
         broker.awaitLine(mark, line -> line.contains("urls = ftp://x: it must be http://"));
         assertThat(witness.stayedConnected()).isTrue();
+    }
+
+    @Test
+    void eventsAlsoFireWhenTheBrokerActsForAClient() throws Exception {
+        broker = BrokerProcess.in(directory)
+                .key("listener.tcp.external.delayed_publish", "true")
+                .plugin(NAME, allRules())
+                .plugin("rmqtt-http-api", "")
+                .plugin("rmqtt-auto-subscription", "subscribes = [{ topic_filter = 'auto/${clientid}', qos = 1 }]")
+                .start();
+        Api api = new Api(broker);
+        api.await("/brokers", answer -> answer.status() == 200);
+        try (Client device = Client.durable("device", broker.port())) {
+            api.post("/mqtt/subscribe", "{\"clientid\":\"device\",\"topic\":\"by/api\",\"qos\":1}");
+            Peer.of(5, "dying")
+                    .will("$delayed/1/by/api", "will", 1, false)
+                    .connect(broker.port())
+                    .raw()
+                    .close();
+            assertThat(device.next()).isEqualTo("by/api=will");
+            api.post("/mqtt/publish", "{\"topic\":\"$delayed/1/by/api\",\"payload\":\"later\",\"qos\":1}");
+            assertThat(device.next()).isEqualTo("by/api=later");
+            assertThat(api.post("/mqtt/publish", "{\"topic\":\"$delayed/soon/a\",\"payload\":\"\"}")
+                            .status())
+                    .isEqualTo(400);
+            api.post("/mqtt/unsubscribe", "{\"clientid\":\"device\",\"topic\":\"by/api\"}");
+            device.disconnect();
+        }
+        api.post("/mqtt/publish", "{\"topic\":\"auto/device\",\"payload\":\"\",\"qos\":1}");
+        server.awaitEvent("offline_message", event -> text(event, "topic").equals("auto/device"));
+        Client.clean("device", broker.port()).close();
+
+        for (String pair : List.of(
+                "client_subscribe auto/device",
+                "session_subscribed auto/device",
+                "client_subscribe by/api",
+                "session_subscribed by/api",
+                "client_unsubscribe by/api",
+                "session_unsubscribed by/api",
+                "message_dropped auto/device")) {
+            server.awaitEvent(
+                    pair.split(" ")[0],
+                    event -> is(event, "device") && text(event, "topic").equals(pair.split(" ")[1]));
+        }
+        for (String origin : List.of("lastwill", "admin")) {
+            server.awaitEvent(
+                    "message_publish", event -> text(event, "from_type").equals(origin));
+        }
     }
 }
