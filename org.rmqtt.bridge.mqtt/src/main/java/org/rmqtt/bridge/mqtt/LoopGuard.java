@@ -20,6 +20,9 @@ final class LoopGuard {
 
     private static final int MANY_REPEATS = 50;
 
+    /** A server that is restarting refuses a connection too. */
+    private static final int MAX_REFUSALS = 3;
+
     private enum State {
         WATCHING,
         UPGRADED,
@@ -32,6 +35,7 @@ final class LoopGuard {
     private final RepeatDetector repeats = new RepeatDetector();
     private volatile State state;
     private volatile long loopedBefore;
+    private volatile int refusals;
 
     /** A link that sends is guarded by {@link Sending}. */
     LoopGuard(Site site, boolean sends, BooleanSupplier isFetchedFrom) {
@@ -61,7 +65,9 @@ final class LoopGuard {
 
     /** The server has not accepted a CONNECT of MQTT 5. */
     void refused() {
-        if (isUpgraded()) {
+        if (isUpgraded() && ++refusals < MAX_REFUSALS) {
+            state = State.WATCHING;
+        } else if (isUpgraded()) {
             state = State.OFF;
             LOG.warn(
                     "Bridge {} cannot check for a loop: the server refuses MQTT 5; make sure that it does not fetch the same topics from here",

@@ -255,14 +255,16 @@ final class Receiving {
 
     /** Before the first SUBACK, a superseded message is one that the session had queued: subscribers get it, but it is not retained. */
     private void take(Arrival arrival, InRule rule, String topic, QoS qos, boolean retain) {
-        boolean isSuperseded = retain && retained.isSuperseded(topic);
-        if (!isSuperseded || !hasSubAck) {
-            inlet.take(
-                    arrival,
-                    topic,
-                    rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos()),
-                    retain && !isSuperseded);
+        QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
+        if (!retain) {
+            inlet.take(arrival, topic, localQos, false);
+            return;
         }
+        retained.received(topic, isSuperseded -> {
+            if (!isSuperseded || !hasSubAck) {
+                inlet.take(arrival, topic, localQos, !isSuperseded);
+            }
+        });
     }
 
     void released(int packetId) {

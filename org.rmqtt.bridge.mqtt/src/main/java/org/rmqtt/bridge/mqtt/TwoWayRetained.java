@@ -4,6 +4,7 @@ import java.util.BitSet;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -67,14 +68,25 @@ final class TwoWayRetained {
         quietMillis = QUIET_MILLIS + lastNewMillis - startMillis;
     }
 
-    /** Whether a queued local change replaces a retained message that the server has just sent for a local topic. */
-    synchronized boolean isSuperseded(String topic) {
+    /**
+     * Decides about a retained message that the server has sent for a local topic.
+     *
+     * @param taker is told whether a queued local change supersedes it, and publishes it before any deletion can be sent
+     */
+    synchronized void received(String topic, Consumer<Boolean> taker) {
+        taker.accept(isSuperseded(topic));
+    }
+
+    private static int bit(String topic) {
+        return topic.hashCode() & TOPIC_BITS - 1;
+    }
+
+    private boolean isSuperseded(String topic) {
         if (!isSyncing || filters.stream().noneMatch(filter -> Topics.matches(filter, topic))) {
             return false;
         }
-        int bit = topic.hashCode() & TOPIC_BITS - 1;
-        if (!seen.get(bit)) {
-            seen.set(bit);
+        if (!seen.get(bit(topic))) {
+            seen.set(bit(topic));
             lastNewMillis = System.currentTimeMillis();
         }
         return deleted.contains(topic)
@@ -97,12 +109,14 @@ final class TwoWayRetained {
         if (isSyncing && deleted.size() < MAX_DELETIONS) {
             deleted.add(message.topic());
         }
+        // the server's value may have been published without being in the store yet
         boolean isRestored = message.createdMillis() <= startMillis
+                && seen.get(bit(message.topic()))
                 && site.retained(message.topic())
-                        .filter(local -> isFetched(local)
+                        .map(local -> isFetched(local)
                                 && local.createdMillis() >= startMillis
                                 && local.createdMillis() <= endMillis)
-                        .isPresent();
+                        .orElse(true);
         if (isRestored) {
             Inlet inlet = site.inlet();
             inlet.take(inlet.arrival(message.topic(), null, clientId), message.topic(), QoS.AT_LEAST_ONCE, true);

@@ -157,11 +157,11 @@ class MqttLinksIT {
                 + isClean + "; v5.clean_start = true";
         try (Client here = Client.clean("here", near.port());
                 Client there = Client.clean("there", far.port())) {
-            near.set(OUT, bridge(name, keys));
             List<String> topics = List.of(root + "here", root + "there", root + "deleted");
             for (String topic : topics) {
                 here.retain(topic, "old");
             }
+            near.set(OUT, bridge(name, keys));
             Await.await("the first values").until(() -> retained(far, root).size() == topics.size());
             near.order(OUT + "/" + name, "pause");
             near.await(OUT + "/" + name, "state", "paused");
@@ -190,7 +190,7 @@ class MqttLinksIT {
                             + far.api.get("/alarms").text())
                     .contains("has stopped a loop"));
         }
-        try (Probe here = new Probe("p", near.port(), "loop/#")) {
+        try (Probe here = new Probe("p", near.port(), "loop/b")) {
             // the broker where a message began shows it twice
             for (String text : List.of("1", "2", "3")) {
                 assertThat(List.of(here.publish("loop/b", text).nextText(), here.nextText()))
