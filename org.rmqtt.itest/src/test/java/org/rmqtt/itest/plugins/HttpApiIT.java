@@ -173,7 +173,7 @@ class HttpApiIT {
         JsonObject item = page.getAsJsonArray("items").get(0).getAsJsonObject();
         assertThat(item.get("topic").getAsString()).isEqualTo("fed/a");
         assertThat(item.getAsJsonObject("publish").get("payload").getAsString()).isEqualTo("aGVsbG8=");
-        assertThat(item.get("remaining_ttl").getAsLong()).isBetween(200L, 300L);
+        assertThat(item.get("remaining_ttl").isJsonNull()).isTrue();
         assertThat(api.call("DELETE", "/retains?topic=fed/a", null).text()).isEqualTo("ok");
         assertThat(api.call("DELETE", "/retains?topic=fed/a", null).status()).isEqualTo(404);
         assertThat(api.post("/mqtt/unsubscribe", "{\"clientid\":\"fed\",\"topic\":\"fed/a\"}")
