@@ -230,7 +230,7 @@ class OpenTelemetryIT {
                         "timeout = 6m: it must be from 100ms to 5m",
                         "compression = zip: it must be one of none, gzip"),
                 "endpoint = \"ftp://x/y\"",
-                List.of("endpoint = ftp://x/y: it must be http://host:port/path or https:"),
+                List.of("endpoint = ftp://x/y: it must be a URL such as http://host:port"),
                 "endpoint = \"http://u:s3cr3t@x/y\"",
                 List.of("endpoint: it must not have a user and a password"),
                 "headers = [\"a=b\", \"s3cr3t\"]",
