@@ -43,7 +43,7 @@ public final class Words {
 
     /** Addresses with commas between them, without their credentials. */
     static String servers(String servers) {
-        return servers.replaceFirst("\\?.*", "").replaceAll("(^|,)(\\s*[\\w+]+://)?[^,]*@", "$1$2");
+        return servers.replaceAll("(^|,)(\\s*[\\w+]+://)?[^,]*@", "$1$2").replaceFirst("\\?.*", "");
     }
 
     static String line(String text) {
