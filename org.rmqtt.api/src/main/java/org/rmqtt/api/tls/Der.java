@@ -29,14 +29,8 @@ final class Der {
         List<Value> parts() {
             List<Value> parts = new ArrayList<>();
             for (int at = 0; at < content.length; ) {
-                int length = content[at + 1] & 0xFF;
-                int start = at + 2;
-                if (length >= 0x80) {
-                    int end = start + (length & 0x7F);
-                    for (length = 0; start < end; start++) {
-                        length = length << 8 | content[start] & 0xFF;
-                    }
-                }
+                int start = Der.content(content, at);
+                int length = length(content, at);
                 Objects.checkFromIndexSize(start, length, content.length);
                 parts.add(new Value(content[at], Arrays.copyOfRange(content, start, start + length)));
                 at = start + length;

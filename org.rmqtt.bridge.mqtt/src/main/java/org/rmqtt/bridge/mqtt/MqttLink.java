@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
@@ -53,7 +54,7 @@ import org.rmqtt.bridge.settings.Table;
 
 /** One connection at a time to another broker, for all entries and both directions, on a loop of its own. */
 final class MqttLink implements Link {
-    private static final int QOS_NOT_SUPPORTED = 0x9B;
+
     private static final long CLOSE_SECONDS = 1;
     /** Reasons of a DISCONNECT that a message can be. */
     private static final Set<Integer> OF_MESSAGES = Set.of(0x80, 0x81, 0x82, 0x83, 0x87, 0x90, 0x95, 0x99);
@@ -311,7 +312,7 @@ final class MqttLink implements Link {
 
         private void dismissed(MqttReasonCodeAndPropertiesVariableHeader why, ChannelHandlerContext context) {
             int code = why.reasonCode() & 0xFF;
-            if (code == QOS_NOT_SUPPORTED) {
+            if (code == ReasonCode.QOS_NOT_SUPPORTED.value()) {
                 sending.qosDenied();
             }
             end(

@@ -326,7 +326,7 @@ final class Sending {
     private Parcel land(Flight flight) {
         flights.remove(flight.packetId);
         open--;
-        openExact -= flight.packetId <= EXACT_IDS ? 1 : 0;
+        openExact -= flight.qos() == QoS.EXACTLY_ONCE ? 1 : 0;
         alone = alone == flight ? null : alone;
         return flight.parcel;
     }

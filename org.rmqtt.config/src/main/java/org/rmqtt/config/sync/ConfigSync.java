@@ -192,9 +192,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable {
             } else {
                 renewKeystore();
             }
-            if (httpPort.isRetryDue(loaded.properties().get(HttpPortWatch.PID))) {
+            if (httpPort.isRetryDue(loaded.properties().get(HttpKeystore.PID))) {
                 LOG.info("The HTTP port has become free; starting the HTTP server");
-                installer.touch(HttpPortWatch.PID);
+                installer.touch(HttpKeystore.PID);
             }
             trouble = "";
             saidTrouble = "";

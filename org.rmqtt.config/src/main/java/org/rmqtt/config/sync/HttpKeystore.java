@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpKeystore {
     private static final Logger LOG = LoggerFactory.getLogger(HttpKeystore.class);
-    private static final String PID = "org.apache.felix.http";
+    static final String PID = "org.apache.felix.http";
     private static final String HTTPS = "org.apache.felix.https.";
     private static final int PASSWORD_BYTES = 24;
 

@@ -13,7 +13,6 @@ import org.osgi.framework.InvalidSyntaxException;
  * configuration. Confined to the thread of {@link ConfigSync}.
  */
 final class HttpPortWatch {
-    static final String PID = "org.apache.felix.http";
 
     private final BundleContext context;
     private boolean wasInUse;
@@ -34,7 +33,7 @@ final class HttpPortWatch {
         try {
             return context.getAllServiceReferences(null, "(osgi.http.endpoint=*)") == null
                     && Stream.of(context.getBundles()).anyMatch(bundle -> String.valueOf(bundle.getSymbolicName())
-                            .startsWith(PID + ".jetty"));
+                            .startsWith(HttpKeystore.PID + ".jetty"));
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
@@ -45,7 +44,7 @@ final class HttpPortWatch {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(
-                    String.valueOf(http.get(PID + ".host")),
+                    String.valueOf(http.get(HttpKeystore.PID + ".host")),
                     Integer.parseInt(String.valueOf(http.get("org.osgi.service.http.port")))));
             return false;
         } catch (IOException | NumberFormatException e) {

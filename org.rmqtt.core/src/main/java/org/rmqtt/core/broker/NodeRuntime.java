@@ -98,7 +98,7 @@ final class NodeRuntime implements BrokerRuntime {
         switch (delayed == null
                 ? DelayedMessages.Outcome.PUBLISH_NOW
                 : BrokerMessages.delay(
-                        context, message.withNumber(context.delivery().nextNumber()), delayed.seconds())) {
+                        context, message.withNumber(context.delivery().nextNumber()), delayed.seconds(), null)) {
             case PUBLISH_NOW -> done.complete(broker.route(message).hasSubscribers());
             case WAITS -> context.delivery().keeping().journal().whenKept(() -> done.complete(false));
             case REFUSED ->

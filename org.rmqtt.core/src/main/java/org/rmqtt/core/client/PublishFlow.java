@@ -29,6 +29,7 @@ import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
+import org.rmqtt.core.session.BrokerMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.topic.DelayedTopic;
@@ -488,15 +489,15 @@ final class PublishFlow {
                 isInCopies ? message : message.withNumber(context.delivery().nextNumber());
         Runnable withIt =
                 qos == QoS.EXACTLY_ONCE && !isInCopies ? () -> session.records().unreleased(packetId) : null;
-        DelayedMessages.Outcome outcome = context.services().delayed().add(later, seconds, withIt);
+        DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withIt);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
-            context.counters().add(Counter.DELAYED_REFUSED);
+
             refuse(
                     new Incoming(message, qos, packetId, seconds),
                     ReasonCode.QUOTA_EXCEEDED,
                     "too many delayed messages wait");
         } else if (outcome == DelayedMessages.Outcome.WAITS) {
-            context.counters().add(Counter.DELAYED);
+
             if (isInCopies) {
                 session.records().taken(packetId);
                 keeping.journal().whenKept(() -> tellCopies(packetId));

@@ -90,9 +90,9 @@ public final class BrokerMessages {
         }
     }
 
-    /** Holds a message back, and counts the outcome. */
-    public static DelayedMessages.Outcome delay(LoopContext context, Message message, long seconds) {
-        DelayedMessages.Outcome outcome = context.services().delayed().add(message, seconds, null);
+    /** Holds a message back as {@link DelayedMessages#add} does, and counts the outcome. */
+    public static DelayedMessages.Outcome delay(LoopContext context, Message message, long seconds, Runnable withIt) {
+        DelayedMessages.Outcome outcome = context.services().delayed().add(message, seconds, withIt);
         if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {
             context.counters()
                     .add(outcome == DelayedMessages.Outcome.WAITS ? Counter.DELAYED : Counter.DELAYED_REFUSED);

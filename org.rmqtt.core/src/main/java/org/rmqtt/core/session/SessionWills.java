@@ -60,7 +60,8 @@ public final class SessionWills implements WillPublisher {
         LoopContext context = session.context();
         Message message = context.services().hooks().addressed(will);
         if (delayed != null
-                && BrokerMessages.delay(context, message, delayed.seconds()) != DelayedMessages.Outcome.PUBLISH_NOW) {
+                && BrokerMessages.delay(context, message, delayed.seconds(), null)
+                        != DelayedMessages.Outcome.PUBLISH_NOW) {
             context.delivery().keeping().journal().whenKept(accepted);
             return;
         }
