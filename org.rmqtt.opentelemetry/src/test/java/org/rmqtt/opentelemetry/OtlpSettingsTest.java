@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class OtlpSettingsTest {
@@ -31,25 +32,29 @@ class OtlpSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"localhost:4318", "grpc://localhost:4317", "http://localhost/v1?a=b", "http://local host/"})
-    void anEndpointIsAPlainHttpAddress(String endpoint) {
+    @CsvSource({
+        "localhost:4318, a URL such as http://host:port or https://host:port",
+        "grpc://localhost:4317, a URL such as http://host:port or https://host:port",
+        "http://localhost/v1?a=b, http://host:port/path",
+        "http://local host/, an http:// or https:// URL with a host"
+    })
+    void anEndpointIsAPlainHttpAddress(String endpoint, String expected) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> OtlpSettings.of(Map.of("endpoint", endpoint)))
-                .withMessageContainingAll("endpoint = " + endpoint + ": it must be ", "http://");
+                .withMessageContaining("endpoint = " + endpoint + ": it must be " + expected);
     }
 
     @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "https://ann:s3cret@localhost/v1",
-                "https://ann:s3cret^@localhost/v1",
-                "https://ann:s3cret@my_host/v1",
-                "https://ann:s3cret/1@localhost/v1?a"
-            })
-    void aPasswordInTheEndpointIsRefusedAndNotShown(String endpoint) {
+    @CsvSource({
+        "https://ann:s3cret@localhost/v1, they go into headers",
+        "https://ann:s3cret@my_host/v1, they go into headers",
+        "https://ann:s3cret^@localhost/v1, endpoint = ...: it must be an http:// or https:// URL",
+        "https://ann:s3cret/1@localhost/v1?a, endpoint = ...: it must be an http:// or https:// URL"
+    })
+    void aPasswordInTheEndpointIsRefusedAndNotShown(String endpoint, String expected) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> OtlpSettings.of(Map.of("endpoint", endpoint)))
-                .withMessageContaining("endpoint")
+                .withMessageContaining(expected)
                 .withMessageNotContaining("s3cret");
     }
 
