@@ -102,7 +102,7 @@ final class Exporter implements AutoCloseable {
         } else {
             tally.exported.increment();
             if (failing.getAndSet(false)) {
-                LOG.info("OpenTelemetry: {} takes figures again", settings.collector());
+                LOG.info("OpenTelemetry: {} accepts metrics again", settings.collector());
             }
         }
     }

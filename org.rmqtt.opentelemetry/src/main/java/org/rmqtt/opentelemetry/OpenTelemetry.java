@@ -112,7 +112,7 @@ public final class OpenTelemetry implements PluginFigures {
         if (before != null) {
             before.close();
         }
-        LOG.info("OpenTelemetry: figures to {} every {}", settings.collector(), settings.interval());
+        LOG.info("OpenTelemetry: exporting metrics to {} every {}", settings.collector(), settings.interval());
     }
 
     private Map<String, Long> allCounters() {

@@ -187,7 +187,7 @@ class OpenTelemetryIT {
                 .contains(collector.url())
                 .contains("it answers 503");
         collector.answer(200);
-        broker.awaitLine(line -> line.contains("takes figures again"));
+        broker.awaitLine(line -> line.contains("accepts metrics again"));
         assertThat(lines(away)).isOne();
 
         collector.reject(3, "too old\nERROR made up");
@@ -206,7 +206,7 @@ class OpenTelemetryIT {
         client.publish("t", "nobody counts this now", 1);
         assertThat(client.next()).contains("nobody counts this now");
         collector = CollectorServer.http(port);
-        broker.awaitLine(mark, line -> line.contains("takes figures again"));
+        broker.awaitLine(mark, line -> line.contains("accepts metrics again"));
         Export back = collector.await(0, export -> count(export, "rmqtt.messages.publish") >= 1);
         assertThat(count(back, "rmqtt.opentelemetry.failed")).isGreaterThanOrEqualTo(3);
 
