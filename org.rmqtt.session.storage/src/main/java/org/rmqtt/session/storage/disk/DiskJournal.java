@@ -7,14 +7,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.slf4j.Logger;
@@ -42,24 +44,24 @@ public final class DiskJournal implements Journal, Closeable {
 
     private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long CLOSE_MILLIS = 15_000;
+    private static final long IDLE_SECONDS = 10;
 
-    /** What the thread that writes does. */
-    private enum Rest {
-        NONE,
-        /** It waits for somebody who waits. */
-        LINGERS,
-        /** It waits for anything. */
-        SLEEPS
-    }
+    /** The writer has nothing to do. */
+    private static final Object IDLE = new Object();
+
+    /** The writer is writing, or must not. */
+    private static final Object BUSY = new Object();
 
     private final Opener opener;
     private final long mostWaitingBytes;
     private final AtomicBoolean isHelped = new AtomicBoolean();
     private final AtomicBoolean isCareDue = new AtomicBoolean();
-    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
-            1, 1, 10, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), task -> thread(task, "rmqtt-journal-read"));
-    private final ScheduledThreadPoolExecutor care =
-            new ScheduledThreadPoolExecutor(1, task -> thread(task, "rmqtt-journal-care"));
+    private final ScheduledExecutorService writer;
+    private final ScheduledExecutorService readers;
+    private final ScheduledExecutorService care;
+
+    /** {@link #IDLE}, {@link #BUSY}, or an object that identifies the timer for which the writer lingers. */
+    private final AtomicReference<Object> writerState = new AtomicReference<>(BUSY);
 
     /** Of the thread that reads. */
     private final RecordReader reader = new RecordReader(READ_BYTES);
@@ -69,9 +71,9 @@ public final class DiskJournal implements Journal, Closeable {
     private Folder folder;
     private volatile SegmentStore store;
     private volatile GroupCommit groups;
-    private Thread writer;
+
     private volatile Quota quota;
-    private volatile Rest rest = Rest.NONE;
+
     private volatile boolean isClosing;
 
     /** Why nothing can be written; empty if it can. */
@@ -87,17 +89,30 @@ public final class DiskJournal implements Journal, Closeable {
      * @param mostBytes what it may take on the disk, or 0 for half of the file system
      */
     public DiskJournal(Opener opener, long mostWaitingBytes, long mostBytes) {
+        this(opener, mostWaitingBytes, mostBytes, DiskJournal::newThread);
+    }
+
+    /** The same; {@code threads} makes a single-threaded executor with a name. */
+    public DiskJournal(
+            Opener opener, long mostWaitingBytes, long mostBytes, Function<String, ScheduledExecutorService> threads) {
         this.opener = opener;
         this.mostWaitingBytes = mostWaitingBytes;
         this.mostBytes = mostBytes;
-        readers.allowCoreThreadTimeOut(true);
-        care.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        this.writer = threads.apply("rmqtt-journal");
+        this.readers = threads.apply("rmqtt-journal-read");
+        this.care = threads.apply("rmqtt-journal-care");
     }
 
-    private static Thread thread(Runnable task, String name) {
-        Thread thread = new Thread(task, name);
-        thread.setDaemon(true);
-        return thread;
+    private static ScheduledExecutorService newThread(String name) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1, task -> {
+            Thread thread = new Thread(task, name);
+            thread.setDaemon(true);
+            return thread;
+        });
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        executor.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        executor.allowCoreThreadTimeOut(true);
+        return executor;
     }
 
     /** If it runs already, it ends and begins anew. */
@@ -116,8 +131,7 @@ public final class DiskJournal implements Journal, Closeable {
             store = null;
             throw e;
         }
-        writer = thread(this::write, "rmqtt-journal");
-        writer.start();
+        rest();
     }
 
     /** Another quota counts from now on. */
@@ -163,10 +177,25 @@ public final class DiskJournal implements Journal, Closeable {
     }
 
     private void wake(boolean isAwaited) {
-        Rest now = rest;
-        if (now == Rest.SLEEPS || now == Rest.LINGERS && isAwaited) {
-            rest = Rest.NONE;
-            LockSupport.unpark(writer);
+        for (Object state = writerState.get(); state == IDLE || state != BUSY && isAwaited; state = writerState.get()) {
+            Object next = isAwaited ? BUSY : new Object();
+            if (writerState.compareAndSet(state, next)) {
+                GroupCommit current = groups;
+                if (isAwaited) {
+                    onWriter(() -> write(current), 0);
+                } else {
+                    onWriter(() -> lingered(next, current), LINGER_NANOS);
+                }
+                return;
+            }
+        }
+    }
+
+    private void onWriter(Runnable task, long delayNanos) {
+        try {
+            writer.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException closed) {
+            // closing has written everything that came before it
         }
     }
 
@@ -198,36 +227,41 @@ public final class DiskJournal implements Journal, Closeable {
 
     // ---- the thread that writes
 
-    private void write() {
-        boolean isDone;
-        do {
-            rest();
-            isDone = turn();
-            if (!isDone && !isClosing) {
-                LockSupport.parkNanos(this, RETRY_NANOS);
-            }
-        } while (!isClosing || isDone && !groups.isEmpty());
-        if (!isDone) {
-            LOG.error("what was to be kept last is lost: {}", failure);
+    private void lingered(Object timer, GroupCommit current) {
+        if (writerState.compareAndSet(timer, BUSY)) {
+            write(current);
         }
     }
 
-    /** Returns when there is something to be written, and somebody waits for it or it has waited for a while. */
+    /** Does nothing if the journal has been closed or reopened since {@code current} was its state. */
+    private void write(GroupCommit current) {
+        if (isClosing || store == null || current != groups) {
+            return;
+        }
+        if (turn()) {
+            rest();
+        } else {
+            onWriter(() -> write(current), RETRY_NANOS);
+        }
+    }
+
     private void rest() {
-        rest = Rest.SLEEPS;
-        while (rest == Rest.SLEEPS && failure.isEmpty() && groups.isEmpty() && !isClosing) {
-            LockSupport.park(this);
+        writerState.set(IDLE);
+        if (!groups.isEmpty()) {
+            // whoever holds the journal wakes the writer when it lets go
+            wake(groups.isAwaited() && !groups.isHeld());
         }
-        long end = System.nanoTime() + LINGER_NANOS;
-        rest = Rest.LINGERS;
-        while (rest == Rest.LINGERS && !isClosing && !groups.isAwaited() && System.nanoTime() < end) {
-            LockSupport.parkNanos(this, end - System.nanoTime());
+    }
+
+    private void writeLast() {
+        writerState.set(BUSY);
+        boolean isDone;
+        do {
+            isDone = turn();
+        } while (isDone && !groups.isEmpty() && !groups.isHeld());
+        if (!isDone) {
+            LOG.error("what was to be kept last is lost: {}", failure);
         }
-        // whoever lets go wakes it
-        for (rest = Rest.LINGERS; groups.isHeld(); rest = Rest.LINGERS) {
-            LockSupport.parkNanos(this, LINGER_NANOS);
-        }
-        rest = Rest.NONE;
     }
 
     /** False if it must be tried again. */
@@ -353,16 +387,26 @@ public final class DiskJournal implements Journal, Closeable {
     public void close() throws IOException {
         readers.shutdown();
         care.shutdown();
-        end();
+        try {
+            end();
+        } finally {
+            writer.shutdown();
+        }
     }
 
-    private static void awaitIdle(ThreadPoolExecutor executor) throws InterruptedException {
-        if (executor.isShutdown()) {
-            executor.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
-        } else {
-            CountDownLatch idle = new CountDownLatch(1);
-            executor.execute(idle::countDown);
-            idle.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+    /** Runs a task behind all others; false if that has not happened in time. */
+    private static boolean await(ExecutorService executor, Runnable last) {
+        try {
+            if (executor.isShutdown()) {
+                return executor.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            }
+            executor.submit(last).get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
+            return true;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return false;
+        } catch (ExecutionException | TimeoutException e) {
+            return false;
         }
     }
 
@@ -371,16 +415,11 @@ public final class DiskJournal implements Journal, Closeable {
             return;
         }
         isClosing = true;
-        LockSupport.unpark(writer);
-        try {
-            writer.join(CLOSE_MILLIS);
-            awaitIdle(readers);
-            awaitIdle(care);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        boolean isWritten = await(writer, this::writeLast);
+        await(readers, () -> {});
+        await(care, () -> {});
         try (SegmentStore open = store) {
-            if (!writer.isAlive() && failure.isEmpty() && groups.intake().last() > 0) {
+            if (isWritten && failure.isEmpty() && groups.intake().last() > 0) {
                 open.finish(groups.intake().last());
             }
         } finally {
