@@ -62,6 +62,11 @@ public interface StateMachine {
         return Integer.MAX_VALUE;
     }
 
+    /** The lowest level at which this release serves clients. It replays older logs, and then raises the level. */
+    default int lowestLevel() {
+        return 0;
+    }
+
     /** An unchanging state. */
     interface Image extends AutoCloseable {
         /** The value of {@link StateMachine#applied} that it shows. */

@@ -7,9 +7,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -40,7 +37,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
 
     private final OwnNode host;
     private final Supplier<LoopContexts> gate;
-    private final Inventory inventory = new Inventory(this::highestStamp);
+    private final Inventory inventory;
     private final Map<Long, PeerNode.Known> known = new ConcurrentHashMap<>();
     private final AtomicLong logs = new AtomicLong();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -55,6 +52,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
     /** Before the node starts alone; the gate is asked for later. */
     public BroadcastNode(ClusterParts parts, SessionServices services, Cluster cluster, Supplier<LoopContexts> gate) {
         this.gate = gate;
+        inventory = new Inventory(parts.env(), this::highestStamp);
         host = new OwnNode(
                 parts.nodeId(),
                 parts.loops(),
@@ -62,16 +60,9 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                 parts.nodeDelivery(),
                 cluster,
                 parts.counters(),
-                new RetainedCopies(parts.retained(), parts.counters()),
+                new RetainedCopies(parts.env(), parts.retained(), parts.counters()),
                 parts.shells(),
-                new ScheduledThreadPoolExecutor(
-                        1,
-                        task -> {
-                            Thread thread = new Thread(task, "rmqtt-broadcast");
-                            thread.setDaemon(true);
-                            return thread;
-                        },
-                        new ThreadPoolExecutor.DiscardPolicy()));
+                parts.env().newExecutor("rmqtt-broadcast", 1));
         cluster.observedAloneBy(state -> {
             inventory.follow(inventory.isOn() ? state : null);
             return inventory;
@@ -102,8 +93,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
 
     private void onThread(Runnable step) {
         // a thread that has ended takes steps and never does them
-        CompletableFuture.anyOf(CompletableFuture.runAsync(step, host.thread()), closed)
-                .join();
+        host.env().join(CompletableFuture.anyOf(CompletableFuture.runAsync(step, host.thread()), closed));
     }
 
     @Override
@@ -130,9 +120,10 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
         }
         Mesh begun = mesh;
         if (begun != null) {
-            OwnNode.all(begun.peers().map(peer -> peer.met))
-                    .completeOnTimeout(null, begun.terms().downTimeout().toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            host.env()
+                    .await(
+                            OwnNode.all(begun.peers().map(peer -> peer.met)),
+                            begun.terms().downTimeout().toMillis());
         }
     }
 
@@ -179,10 +170,11 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
         Mesh ending = mesh;
         if (ending != null) {
             // messages of QoS 0 are in no queue once they are under way
-            CompletableFuture.supplyAsync(ending::flush, host.thread())
-                    .thenCompose(Function.identity())
-                    .completeOnTimeout(null, PeerNode.PATIENCE_MILLIS, TimeUnit.MILLISECONDS)
-                    .join();
+            host.env()
+                    .await(
+                            CompletableFuture.supplyAsync(ending::flush, host.thread())
+                                    .thenCompose(Function.identity()),
+                            PeerNode.PATIENCE_MILLIS);
         }
         onThread(this::stop);
     }

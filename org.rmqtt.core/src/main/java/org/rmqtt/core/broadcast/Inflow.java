@@ -16,7 +16,6 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.peer.RecentNumbers;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
@@ -152,7 +151,7 @@ final class Inflow {
     /** Gives a message to a client of a group; to another node's queue only if this one has none any more. */
     static void toGroup(OwnNode host, LoopDelivery delivery, Message message, int mark, Ticket ticket) {
         delivery.openInbox();
-        delivery.keeping().begin(message, ticket::add, ticket::settle);
+        delivery.persistence().begin(message, ticket::add, ticket::settle);
         if (!delivery.shared()
                 .take(
                         message,
@@ -161,7 +160,7 @@ final class Inflow {
                         ticket)) {
             host.counters().add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
         }
-        delivery.keeping().end();
+        delivery.persistence().end();
     }
 
     private void forward(Message message, Ticket ticket) {

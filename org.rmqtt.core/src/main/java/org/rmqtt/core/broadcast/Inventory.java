@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
@@ -20,6 +21,7 @@ final class Inventory implements StateObserver {
     /** The connection of commands that move a session, which are no CONNECT and give it no other stamp. */
     static final long MOVE = -1;
 
+    private final Environment env;
     private final ToLongFunction<String> foreignStamps;
     private final Map<String, Client> clients = new HashMap<>();
     private final Map<String, Demand> filters = new HashMap<>();
@@ -44,7 +46,8 @@ final class Inventory implements StateObserver {
     }
 
     /** {@code foreignStamps} tells the highest stamp that other nodes have for a client. */
-    Inventory(ToLongFunction<String> foreignStamps) {
+    Inventory(Environment env, ToLongFunction<String> foreignStamps) {
+        this.env = env;
         this.foreignStamps = foreignStamps;
     }
 
@@ -100,7 +103,7 @@ final class Inventory implements StateObserver {
                     new Client(
                             client.epoch,
                             client.presence.toBuilder()
-                                    .setStamp(nextStamp(clientId, Math.max(stamp + 1, System.currentTimeMillis())))
+                                    .setStamp(nextStamp(clientId, Math.max(stamp + 1, env.currentTimeMillis())))
                                     .build()));
         }
     }

@@ -156,18 +156,17 @@ final class Mesh implements PeerListener {
 
     /** Done when the nodes that answer know all that this one has now. */
     CompletableFuture<?> told() {
-        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> peer.announcer
-                .told()
-                .completeOnTimeout(
-                        null, PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis(), TimeUnit.MILLISECONDS)));
+        return OwnNode.all(peers().filter(PeerNode::isQuick).map(peer -> host.env()
+                .withTimeout(peer.announcer.told(), null, PeerNode.PATIENCE_MILLIS - peer.announcer.waitedMillis())));
     }
 
     /** Completes when the nodes that answer have all that was routed here until now, with the others. */
     CompletableFuture<List<Long>> flush() {
-        return OwnNode.all(peers().map(peer -> (peer.isQuick()
-                                ? peer.link().flush()
-                                : CompletableFuture.completedFuture(false))
-                        .completeOnTimeout(false, terms.downTimeout().toMillis() / 2, TimeUnit.MILLISECONDS)
+        return OwnNode.all(peers().map(peer -> host.env()
+                        .withTimeout(
+                                peer.isQuick() ? peer.link().flush() : CompletableFuture.completedFuture(false),
+                                false,
+                                terms.downTimeout().toMillis() / 2)
                         .thenApply(isDone -> isDone ? null : peer.id)))
                 .thenApply(ids -> ids.stream().filter(Objects::nonNull).toList());
     }
@@ -239,9 +238,11 @@ final class Mesh implements PeerListener {
         // what was retained before a filter was known here is there before its SUBACK; but a full disk is no silence
         return (changed.isEmpty()
                         ? subscribed
-                        : subscribed
-                                .thenComposeAsync(done -> peer.retainer.told(), host.thread())
-                                .completeOnTimeout(null, PeerNode.PATIENCE_MILLIS / 2, TimeUnit.MILLISECONDS))
+                        : host.env()
+                                .withTimeout(
+                                        subscribed.thenComposeAsync(done -> peer.retainer.told(), host.thread()),
+                                        null,
+                                        PeerNode.PATIENCE_MILLIS / 2))
                 .thenApply(done -> ResponseProto.newBuilder()
                         .setRetainedDigest(host.services().retained().digest())
                         .build());

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.Session;
@@ -34,6 +35,10 @@ record OwnNode(
         RetainedCopies retained,
         Function<String, Session> shells,
         ScheduledExecutorService thread) {
+
+    Environment env() {
+        return services.env();
+    }
 
     /** The loop that serves another node. */
     SessionLoop loopFor(long peer) {

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.rmqtt.api.cluster.Broadcast;
@@ -68,7 +67,7 @@ final class PeerLink extends InnerConnection {
 
     private record Flush(long upTo, CompletableFuture<Boolean> done) {}
 
-    final long stream = ThreadLocalRandom.current().nextLong();
+    final long stream;
     private final OwnNode host;
     private final Broadcast.Terms terms;
     private final Carrier carrier;
@@ -89,6 +88,7 @@ final class PeerLink extends InnerConnection {
     PeerLink(OwnNode host, LoopContexts gate, long peer, Broadcast.Terms terms, Carrier carrier) {
         super(host.loopFor(peer), WINDOW, terms.maxMessages());
         this.host = host;
+        this.stream = host.env().randomLong();
         this.terms = terms;
         this.carrier = carrier;
         connect(
@@ -165,7 +165,7 @@ final class PeerLink extends InnerConnection {
             isFlowing = flows;
             if (isConnected()) {
                 queue = session().outbound().feed().view();
-                send(System.nanoTime() - progressNanos > RESEND_NANOS);
+                send(host.env().nanoTime() - progressNanos > RESEND_NANOS);
             }
             endFlushes();
         });
@@ -194,7 +194,7 @@ final class PeerLink extends InnerConnection {
     }
 
     private void settle(Frame frame) {
-        progressNanos = System.nanoTime();
+        progressNanos = host.env().nanoTime();
         acknowledged += frame.items.size();
         bytes -= frame.bytes;
         for (Item item : frame.items) {
@@ -247,7 +247,7 @@ final class PeerLink extends InnerConnection {
             unsent.addFirst(sent.pollLast());
         }
         while (isFlowing && !unsent.isEmpty() && carrier.carry(this, unsent.peek(), sent.isEmpty())) {
-            progressNanos = sent.isEmpty() ? System.nanoTime() : progressNanos;
+            progressNanos = sent.isEmpty() ? host.env().nanoTime() : progressNanos;
             unsent.peek().isSealed = true;
             sent.add(unsent.poll());
         }

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.rmqtt.api.cluster.Broadcast;
@@ -79,8 +78,8 @@ final class PeerNode {
         this.id = id;
         announced = known.announced;
         inflow = known.inflow;
-        announcer = new Teller(host.thread(), this::hasNews, this::announce);
-        retainer = new Teller(host.thread(), this::hasRetained, this::retain);
+        announcer = new Teller(host.env(), host.thread(), this::hasNews, this::announce);
+        retainer = new Teller(host.env(), host.thread(), this::hasRetained, this::retain);
         untold = new Inventory.Reader(new Untold<>(announcer::wake), new Untold<>(announcer::wake));
         retained = new Untold<>(retainer::wake);
         open();
@@ -123,10 +122,12 @@ final class PeerNode {
 
     /** Asks; completes on the thread, with null if there is no answer in time. */
     CompletableFuture<ResponseProto> ask(RequestProto.Builder request, long millis) {
-        return mesh.network
-                .ask(id, Broadcast.PLUGIN, request.build().toByteArray())
-                .toCompletableFuture()
-                .orTimeout(millis, TimeUnit.MILLISECONDS)
+        return host.env()
+                .failOnTimeout(
+                        mesh.network
+                                .ask(id, Broadcast.PLUGIN, request.build().toByteArray())
+                                .toCompletableFuture(),
+                        millis)
                 .handleAsync(
                         (bytes, failure) -> {
                             try {
@@ -154,13 +155,13 @@ final class PeerNode {
     }
 
     private CompletionStage<Boolean> announce() {
-        long asked = System.nanoTime();
+        long asked = host.env().nanoTime();
         if (isFailing) {
             return ask(request(RequestProto.Kind.PING)).thenApply(answer -> !heard(answer, asked));
         }
         boolean isFirst = untold.filters().hasEnded() || untold.clients().hasEnded();
         if (isFirst) {
-            row = ThreadLocalRandom.current().nextLong() | 1;
+            row = host.env().randomLong() | 1;
             mesh.inventory.read(untold);
             retained.begin(Map.of());
             compared = null;
@@ -199,7 +200,8 @@ final class PeerNode {
         }
         isFailing = answer == null;
         boolean wasUp = isUp;
-        isUp = !isFailing || isUp && System.nanoTime() - failingSince < TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
+        isUp = !isFailing
+                || isUp && host.env().nanoTime() - failingSince < TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS);
         if (isUp != wasUp && !isClosed) {
             link.flow(isUp);
             mesh.regroup(announced.groups);
@@ -232,8 +234,8 @@ final class PeerNode {
         long ours = host.services().retained().digest();
         List<Long> both = List.of(ours, theirs);
         // announcements may follow each other more quickly than a change takes
-        comparedSince = both.equals(compared) ? comparedSince : System.nanoTime();
-        boolean stands = System.nanoTime() - comparedSince > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS)
+        comparedSince = both.equals(compared) ? comparedSince : host.env().nanoTime();
+        boolean stands = host.env().nanoTime() - comparedSince > TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS)
                 && !both.equals(repaired)
                 && retainer.told().isDone();
         if (retained.hasEnded() || ours != theirs && (compared == null || stands)) {

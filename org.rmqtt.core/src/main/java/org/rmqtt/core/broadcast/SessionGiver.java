@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.cluster.handover.SessionParts;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
@@ -49,7 +48,7 @@ final class SessionGiver {
         Runnable turn;
         Session session;
         Command.Import described;
-        long askedNanos = System.nanoTime();
+        long askedNanos;
         SessionContent copied;
         Iterator<SessionPartProto> parts;
     }
@@ -63,7 +62,7 @@ final class SessionGiver {
     void thaw(boolean isEnd) {
         long lease = LEASE_TIMEOUTS * mesh.terms().downTimeout().toNanos();
         Map.copyOf(frozen).forEach((move, each) -> {
-            if (isEnd || !each.taker.isUp() || System.nanoTime() - each.askedNanos > lease) {
+            if (isEnd || !each.taker.isUp() || host.env().nanoTime() - each.askedNanos > lease) {
                 thaw(move);
             }
         });
@@ -110,8 +109,9 @@ final class SessionGiver {
         }
         Frozen leaving = new Frozen();
         leaving.taker = taker;
+        leaving.askedNanos = host.env().nanoTime();
         leaving.session = session;
-        leaving.turn = mesh.turns.take(clientId).join();
+        leaving.turn = host.env().join(mesh.turns.take(clientId));
         frozen.put(move, leaving);
         return host.client(clientId)
                 .thenCompose(client -> takeOver(client, session))
@@ -139,7 +139,7 @@ final class SessionGiver {
 
     /** As if the client connected and left again: its will is seen to, and the time of its session begins anew. */
     CompletableFuture<CommandReply> claim(Session session, long expirySeconds, int maxQueue) {
-        long now = System.currentTimeMillis();
+        long now = host.env().currentTimeMillis();
         return host.submit(new Command.Claim(
                         host.services().node(),
                         session.clientId(),
@@ -179,7 +179,7 @@ final class SessionGiver {
         if (leaving == null) {
             return CompletableFuture.completedFuture(REFUSED);
         }
-        leaving.askedNanos = System.nanoTime();
+        leaving.askedNanos = host.env().nanoTime();
         if (leaving.parts != null) {
             return CompletableFuture.completedFuture(
                     ResponseProto.newBuilder().setPart(leaving.parts.next()).build());
@@ -225,8 +225,7 @@ final class SessionGiver {
         LoopDelivery delivery = host.nodeDelivery().on(session.loop());
         return host.<SessionContent>behindMessages(
                         session.loop(), done -> session.transfer().copy(copy -> {
-                            SessionContent left = session.transfer().take();
-                            session.transfer().leave();
+                            SessionContent left = session.transfer().leave();
                             for (SessionContent.Entry entry :
                                     left.only(isOnlyHere).entries()) {
                                 if (entry.share() != null) {
@@ -246,7 +245,10 @@ final class SessionGiver {
 
     private CompletableFuture<CommandReply> terminate(Session session) {
         return host.submit(new Command.Terminated(
-                host.services().node(), session.clientId(), session.epoch(), System.currentTimeMillis()));
+                host.services().node(),
+                session.clientId(),
+                session.epoch(),
+                host.env().currentTimeMillis()));
     }
 
     /** Ends the session of a client, if there is one. */

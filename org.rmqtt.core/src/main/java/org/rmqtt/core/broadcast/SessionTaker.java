@@ -12,7 +12,6 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -20,7 +19,6 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.cluster.handover.SessionParts;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
@@ -87,7 +85,7 @@ final class SessionTaker implements SessionFetcher {
     @Override
     public CompletionStage<Runnable> fetch(String clientId, boolean cleanStart) {
         CompletableFuture<Runnable> result = new CompletableFuture<>();
-        long deadline = System.nanoTime() + 2 * mesh.terms().downTimeout().toNanos();
+        long deadline = host.env().nanoTime() + 2 * mesh.terms().downTimeout().toNanos();
         host.thread().execute(() -> attempt(clientId, cleanStart, deadline, result));
         return result;
     }
@@ -106,7 +104,7 @@ final class SessionTaker implements SessionFetcher {
                                 return;
                             }
                             turn.run();
-                            if (failure != null || System.nanoTime() - deadline > 0) {
+                            if (failure != null || host.env().nanoTime() - deadline > 0) {
                                 host.counters().add(Counter.HANDOVER_TIMEOUT);
                                 result.completeExceptionally(
                                         failure != null
@@ -117,7 +115,7 @@ final class SessionTaker implements SessionFetcher {
                                 host.thread()
                                         .schedule(
                                                 () -> attempt(clientId, cleanStart, deadline, result),
-                                                1 + ThreadLocalRandom.current().nextInt(MOST_PAUSE_MILLIS),
+                                                1 + host.env().randomInt(MOST_PAUSE_MILLIS),
                                                 TimeUnit.MILLISECONDS);
                             }
                         },
@@ -172,12 +170,12 @@ final class SessionTaker implements SessionFetcher {
             return CompletableFuture.failedFuture(new IllegalStateException("the node that has the session is away"));
         }
         return inLine(
-                () -> System.nanoTime() - deadline > 0 ? CompletableFuture.completedFuture(false) : ask(clientId));
+                () -> host.env().nanoTime() - deadline > 0 ? CompletableFuture.completedFuture(false) : ask(clientId));
     }
 
     /** All are asked, since the news of a session may be slower than its client. */
     private CompletableFuture<Boolean> ask(String clientId) {
-        long move = ThreadLocalRandom.current().nextLong();
+        long move = host.env().randomLong();
         RequestProto.Builder freeze =
                 PeerNode.request(RequestProto.Kind.FREEZE).setClientId(clientId).setMove(move);
         return OwnNode.all(mesh.peers()
@@ -284,13 +282,13 @@ final class SessionTaker implements SessionFetcher {
                                 described.filters(),
                                 false,
                                 described.maxQueue(),
-                                System.currentTimeMillis()));
+                                host.env().currentTimeMillis()));
                     })
                     .thenAcceptAsync(
                             reply -> {
                                 require(reply instanceof CommandReply.Imported);
                                 session.rebase(((CommandReply.Imported) reply).epoch());
-                                session.keepAll();
+                                session.persist();
                             },
                             session.loop()::execute);
         }
@@ -317,7 +315,7 @@ final class SessionTaker implements SessionFetcher {
                                 }
                                 content.entries().addAll(here.only(isNewer).entries());
                                 session.transfer().replace(content);
-                                session.records().whenKept(() -> done.complete(true));
+                                session.inbox().whenCommitted(() -> done.complete(true));
                             }))
                     .thenAccept(this::require);
         }

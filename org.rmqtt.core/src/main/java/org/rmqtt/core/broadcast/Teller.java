@@ -6,9 +6,11 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.rmqtt.core.env.Environment;
 
 /** Tells one node what has changed, one request at a time, so that each has all that came meanwhile. On the thread of the package. */
 final class Teller {
+    private final Environment env;
     private final Executor thread;
     private final BooleanSupplier hasNews;
     private final Supplier<CompletionStage<Boolean>> step;
@@ -20,7 +22,8 @@ final class Teller {
     private long sinceNanos;
 
     /** {@code step} sends a request and completes, on the thread and without failing, with whether nothing was left over. */
-    Teller(Executor thread, BooleanSupplier hasNews, Supplier<CompletionStage<Boolean>> step) {
+    Teller(Environment env, Executor thread, BooleanSupplier hasNews, Supplier<CompletionStage<Boolean>> step) {
+        this.env = env;
         this.thread = thread;
         this.hasNews = hasNews;
         this.step = step;
@@ -51,7 +54,7 @@ final class Teller {
     }
 
     private void send() {
-        sinceNanos = System.nanoTime();
+        sinceNanos = env.nanoTime();
         step.get().thenAccept(wasAll -> {
             if (!wasAll) {
                 send();
@@ -72,6 +75,6 @@ final class Teller {
 
     /** For how long an answer has been awaited. */
     long waitedMillis() {
-        return current == null ? 0 : TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - sinceNanos);
+        return current == null ? 0 : TimeUnit.NANOSECONDS.toMillis(env.nanoTime() - sinceNanos);
     }
 }

@@ -30,8 +30,7 @@ public final class BootGateComponent implements BootGate {
             if (!waiting.isEmpty()) {
                 holder.broker().cluster().waitForCluster(true);
             }
-            holder.broker().broadcast().begin();
-            holder.broker().feeds().begin();
+            holder.broker().begin();
             Hashtable<String, Object> properties = new Hashtable<>();
             properties.put(Condition.CONDITION_ID, CONDITION_ID);
             context.registerService(Condition.class, Condition.INSTANCE, properties);

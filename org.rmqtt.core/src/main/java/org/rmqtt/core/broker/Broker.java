@@ -2,10 +2,11 @@ package org.rmqtt.core.broker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
@@ -22,21 +23,18 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.PublisherHold;
 import org.rmqtt.core.cluster.Views;
-import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.feed.Feeds;
+import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.keep.Keeper;
-import org.rmqtt.core.keep.KeptClients;
-import org.rmqtt.core.keep.KeptDelayed;
-import org.rmqtt.core.keep.KeptInboxCopies;
-import org.rmqtt.core.keep.KeptInboxes;
-import org.rmqtt.core.keep.KeptRetained;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.log.OpenWills;
@@ -47,6 +45,11 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.ShownCounters;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.recovery.JournalBinding;
+import org.rmqtt.core.recovery.PersistentClients;
+import org.rmqtt.core.recovery.PersistentDelayed;
+import org.rmqtt.core.recovery.PersistentInboxes;
+import org.rmqtt.core.recovery.PersistentRetained;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
@@ -61,22 +64,23 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** All parts of the broker of one node, put together. */
-final class Broker implements AutoCloseable {
+public final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
     private static final long SWEEP_SECONDS = 10;
     private static final long SAMPLE_SECONDS = 5;
     private static final long CLOSE_SECONDS = 5;
 
+    private final Environment env;
     private final List<SessionLoop> loops;
     private final Counters counters;
     private final ShownCounters shownCounters;
-    private final Stats stats = new Stats(this);
+    private final Stats stats;
     private final Hooks hooks;
     private final Events events;
     private final Routing routing;
     private final SessionRegistry registry = new SessionRegistry();
-    private final MemoryBudget memory = MemoryBudget.ofHeap();
-    private final RetainedMessages retained = new RetainedMessages(memory);
+    private final MemoryBudget memory;
+    private final RetainedMessages retained;
     private final ConnectLimits limits = new ConnectLimits();
     private final NodeDelivery nodeDelivery;
     private final DelayedMessages delayed;
@@ -85,30 +89,35 @@ final class Broker implements AutoCloseable {
     private final List<LoopContext> contexts = new ArrayList<>();
     private final List<LoopConnections> connections = new ArrayList<>();
     private final LoopContexts gate;
-    private final KeptClients keptClients;
-    private final KeptRetained keptRetained;
-    private final Keeper keeper;
+    private final PersistentClients keptClients;
+    private final PersistentRetained keptRetained;
+    private final JournalBinding keeper;
     private final Feeds feeds;
     private final BroadcastNode broadcast;
     private final Passage passage = new Passage();
     private volatile boolean closed;
 
-    Broker(long nodeId, SessionLoops sessionLoops) {
+    /** A standalone node without a journal. */
+    public Broker(Environment env, long nodeId, SessionLoops sessionLoops) {
+        this.env = env;
+        memory = new MemoryBudget(env, MemoryBudget.heapShare(env, MemoryBudget.DEFAULT_PERCENT));
+        retained = new RetainedMessages(env, memory);
+        stats = new Stats(this);
         loops = sessionLoops.all();
-        counters = new Counters(loops.size());
+        counters = new Counters(env, loops.size());
         shownCounters = new ShownCounters(counters);
-        hooks = new Hooks(counters);
-        events = new Events(counters, hooks, memory);
+        hooks = new Hooks(env, counters);
+        events = new Events(env, counters, hooks, memory);
         memory.notices().countIn(counters);
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
-        nodeDelivery = new NodeDelivery(loops, routing, memory);
-        delayed = new DelayedMessages(loops.get(0), this::publishDelayed, memory, passage);
+        nodeDelivery = new NodeDelivery(env, loops, routing, memory);
+        delayed = new DelayedMessages(env, loops.get(0), this::publishDelayed, memory, passage);
         LogSwitch log =
-                new LogSwitch(this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
-        ClusterSide side = new ClusterSide();
+                new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
+        ClusterSide side = new ClusterSide(env);
         OpenWills wills = new OpenWills(memory);
-        services = new SessionServices(log, registry, hooks, events, retained, delayed, side, wills);
-        ObligationRunner obligations = new ObligationRunner(nodeId, wills);
+        services = new SessionServices(env, log, registry, hooks, events, retained, delayed, side, wills);
+        ObligationRunner obligations = new ObligationRunner(env, nodeId, wills);
         obligations.start(log, this::willsOf);
         for (SessionLoop loop : loops) {
             LoopDelivery delivery = nodeDelivery.on(loop);
@@ -118,43 +127,40 @@ final class Broker implements AutoCloseable {
             connections.add(new LoopConnections(context));
         }
         ClusterParts parts = new ClusterParts(
+                env,
                 nodeId,
                 loops,
                 log,
                 routing,
                 nodeDelivery,
                 registry,
-                this::shell,
+                this::homeOf,
                 obligations,
                 retained,
                 side,
                 counters,
                 this::finishClients,
-                this::closeClients,
-                new PublisherHold(this::holdClients));
+                this::disconnectClients,
+                new PublisherHold(env, this::holdClients));
         cluster = new Cluster(parts);
         broadcast = new BroadcastNode(parts, services, cluster, this::gate);
-        keptClients = new KeptClients(cluster);
+        keptClients = new PersistentClients(env, cluster);
         cluster.keptBy(keptClients);
         cluster.startAlone();
         gate = new LoopContexts(
-                connections, limits, new NodeAccess(hooks, counters, connections, this::subscriptionsOf));
+                connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
         feeds = new Feeds(nodeId, loops, gate, cluster);
-        keptRetained = new KeptRetained(retained);
-        KeptInboxes inboxes = new KeptInboxes(nodeDelivery, loops, registry, keptClients::sessionOf);
+        keptRetained = new PersistentRetained(env, retained);
+        PersistentInboxes inboxes =
+                new PersistentInboxes(nodeDelivery, loops, registry, keptClients::sessionOf, cluster.replicas());
         keptClients.whenMoved(() -> {
-            inboxes.moved();
+            inboxes.persistAll();
             feeds.poke();
             broadcast.moved();
         });
-        keeper = new Keeper(
-                List.of(
-                        keptClients,
-                        new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),
-                        inboxes,
-                        keptRetained,
-                        new KeptDelayed(delayed)),
-                passage);
+        keeper = new JournalBinding(
+                env, List.of(keptClients, inboxes, keptRetained, new PersistentDelayed(env, delayed)), passage);
+
         connections.forEach(LoopConnections::start);
         loops.get(0).schedule(this::sweep, SWEEP_SECONDS, TimeUnit.SECONDS);
         loops.get(0).schedule(this::sample, SAMPLE_SECONDS, TimeUnit.SECONDS);
@@ -168,15 +174,18 @@ final class Broker implements AutoCloseable {
         return session.previousEpoch() == before || session.epoch() == before ? session.epoch() : LogSwitch.NO_EPOCH;
     }
 
-    /** A session of a client that another node had; its loop depends on nothing but its id. */
-    private Session shell(String clientId) {
-        return new Session(clientId, contexts.get(Math.floorMod(clientId.hashCode(), contexts.size())), 0);
+    /** The loop of a session that comes without a connection depends only on its client id. */
+    private LoopContext homeOf(String clientId) {
+        return contexts.get(Math.floorMod(clientId.hashCode(), contexts.size()));
     }
 
     /** A session of another node may have left its will to this one. */
-    private KeptWills willsOf(String clientId) {
+    private PersistentWills willsOf(String clientId) {
         Session session = registry.get(clientId);
-        return new KeptWills(new SessionWills(session == null ? shell(clientId) : session), keptClients, passage);
+        return new PersistentWills(
+                new SessionWills(session == null ? new Session(clientId, homeOf(clientId), 0) : session),
+                keptClients,
+                passage);
     }
 
     private void sample() {
@@ -191,8 +200,8 @@ final class Broker implements AutoCloseable {
 
     private void sweep() {
         if (!closed) {
-            retained.sweep(System.currentTimeMillis());
-            keptClients.alive(System.currentTimeMillis());
+            retained.sweep(env.currentTimeMillis());
+            keptClients.alive(env.currentTimeMillis());
             loops.get(0).schedule(this::sweep, SWEEP_SECONDS, TimeUnit.SECONDS);
         }
     }
@@ -202,12 +211,11 @@ final class Broker implements AutoCloseable {
         return contexts.get(0).route(message, 0);
     }
 
-    private void publishDelayed(Message message, Runnable dropRecord, Runnable whenAccepted) {
+    private void publishDelayed(Message message, Runnable whenAccepted) {
         // any number of later ones may have overtaken it
-        Message alone = MessageNumbers.isOnce(message)
-                ? message.withNumber(MessageNumbers.inOwnRow(message.number()))
-                : message;
-        Ticket ticket = contexts.get(0).routeKept(alone, dropRecord).ticket();
+        Message alone =
+                MessageHeader.isOnce(message) ? message.withNumber(MessageNumbers.inOwnRow(message.number())) : message;
+        Ticket ticket = contexts.get(0).route(alone, 0).ticket();
         if (ticket == null) {
             whenAccepted.run();
         } else {
@@ -228,11 +236,27 @@ final class Broker implements AutoCloseable {
         return cluster.read(state -> Views.subscriptions(state, clientId));
     }
 
+    Environment env() {
+        return env;
+    }
+
+    /** What plug-ins see of the broker. */
+    public BrokerRuntime runtime() {
+        return new NodeRuntime(this);
+    }
+
+    /** Everything that was persisted has been recovered: starts what needs that. */
+    public void begin() {
+        broadcast.begin();
+        feeds.begin();
+    }
+
     SessionServices services() {
         return services;
     }
 
-    LoopContexts gate() {
+    /** The way in for connections. */
+    public LoopContexts gate() {
         return gate;
     }
 
@@ -241,11 +265,13 @@ final class Broker implements AutoCloseable {
         return NettyLoops.waiting(loops);
     }
 
-    SessionRegistry registry() {
+    /** The sessions of this node. */
+    public SessionRegistry registry() {
         return registry;
     }
 
-    Counters counters() {
+    /** What the node counts. */
+    public Counters counters() {
         return counters;
     }
 
@@ -265,7 +291,8 @@ final class Broker implements AutoCloseable {
         return events;
     }
 
-    Cluster cluster() {
+    /** The membership of the node. */
+    public Cluster cluster() {
         return cluster;
     }
 
@@ -278,12 +305,12 @@ final class Broker implements AutoCloseable {
     }
 
     /** The broker's own store of retained messages. */
-    KeptRetained keptRetained() {
+    PersistentRetained keptRetained() {
         return keptRetained;
     }
 
     /** What this node keeps over its restart. */
-    Keeper keeper() {
+    public JournalBinding journal() {
         return keeper;
     }
 
@@ -295,7 +322,8 @@ final class Broker implements AutoCloseable {
         return feeds;
     }
 
-    MemoryBudget memory() {
+    /** The memory for messages. */
+    public MemoryBudget memory() {
         return memory;
     }
 
@@ -328,31 +356,28 @@ final class Broker implements AutoCloseable {
     }
 
     /** Disconnects everybody and waits until they are told; at a shutdown nobody else is let in. */
-    void closeClients(ReasonCode reason) {
+    public void closeClients(ReasonCode reason) {
+        if (!env.await(disconnectClients(reason), TimeUnit.SECONDS.toMillis(CLOSE_SECONDS))) {
+            LOG.warn("not all clients could be told of the shutdown within {} s", CLOSE_SECONDS);
+        }
+    }
+
+    private CompletableFuture<Void> disconnectClients(ReasonCode reason) {
         if (reason == ReasonCode.SERVER_SHUTTING_DOWN) {
             limits.shutDown();
         }
-        onAllLoops((each, done) -> LoopDisconnector.closeAll(each, reason, done), "told of the shutdown");
+        return Futures.forAll(connections, (each, done) -> LoopDisconnector.closeAll(each, reason, done));
     }
 
-    private void finishClients() {
+    private CompletableFuture<Void> finishClients() {
         limits.shutDown();
-        onAllLoops(LoopDisconnector::finishAll, "brought to an end");
+        return Futures.forAll(connections, LoopDisconnector::finishAll);
     }
 
-    private void holdClients(boolean held) {
-        onAllLoops((each, done) -> ReadingHold.set(each, held, done), held ? "held" : "released");
-    }
-
-    private void onAllLoops(BiConsumer<LoopConnections, Runnable> action, String what) {
-        CountDownLatch left = new CountDownLatch(connections.size());
-        connections.forEach(each -> action.accept(each, left::countDown));
-        try {
-            if (!left.await(CLOSE_SECONDS, TimeUnit.SECONDS)) {
-                LOG.warn("not all clients could be {} within {} s", what, CLOSE_SECONDS);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+    private CompletableFuture<Void> holdClients(BooleanSupplier isHeld) {
+        // a timer may end a hold after the loops have stopped
+        return closed
+                ? CompletableFuture.completedFuture(null)
+                : Futures.forAll(connections, (each, done) -> ReadingHold.set(each, isHeld, done));
     }
 }

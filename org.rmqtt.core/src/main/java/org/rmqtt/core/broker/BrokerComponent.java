@@ -24,6 +24,7 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.EventsHolder;
@@ -83,7 +84,7 @@ public final class BrokerComponent {
     public BrokerComponent(BundleContext context, Map<String, Object> properties) {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
         loops = new NettyLoops(config.loops(), config.io());
-        broker = new Broker(config.id(), loops);
+        broker = new Broker(SystemEnvironment.INSTANCE, config.id(), loops);
         loops.gather(loop -> {
             Counters.Page counters = broker.counters().page(loop);
             return counters.get(Counter.PUBLISHED_CUSTOM) + counters.get(Counter.ACKED_CUSTOM);

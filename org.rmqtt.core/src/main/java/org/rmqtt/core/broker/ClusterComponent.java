@@ -38,7 +38,8 @@ public final class ClusterComponent {
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context) {
         this.cluster = holder.broker().cluster();
-        this.logs = new LogBinding(cluster, holder.broker().feeds());
+        this.logs =
+                new LogBinding(holder.broker().env(), cluster, holder.broker().feeds());
         this.context = context;
         context.addBundleListener(ending);
     }

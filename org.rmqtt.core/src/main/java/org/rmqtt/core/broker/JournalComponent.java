@@ -51,7 +51,7 @@ public final class JournalComponent {
         readiness = context.registerService(Readiness.class, readiness(ready, journal), new Hashtable<>());
         try {
             trouble = "";
-            broker.keeper().use(journal);
+            broker.journal().use(journal);
         } catch (IOException | RuntimeException e) {
             // a node whose disk cannot be written serves its clients all the same
             trouble = "sessions are not kept over a restart: " + e.getMessage();
@@ -84,7 +84,7 @@ public final class JournalComponent {
         if (context.getBundle(0).getState() == Bundle.STOPPING) {
             broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
         }
-        broker.keeper().leave(journal);
+        broker.journal().leave(journal);
         readiness.unregister();
     }
 }

@@ -2,8 +2,8 @@ package org.rmqtt.core.broker;
 
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -11,6 +11,7 @@ import org.osgi.framework.startlevel.BundleStartLevel;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.cluster.Cluster;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.feed.Feeds;
 
 /**
@@ -21,13 +22,15 @@ final class LogBinding {
     /** The framework says nothing when a bundle that does not run loses the mark. */
     private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
+    private final Environment env;
     private final Cluster cluster;
     private final Feeds feeds;
 
     /** What stands for the log meanwhile; null unless bundles are awaited. */
     private volatile CommandLog absent;
 
-    LogBinding(Cluster cluster, Feeds feeds) {
+    LogBinding(Environment env, Cluster cluster, Feeds feeds) {
+        this.env = env;
         this.cluster = cluster;
         this.feeds = feeds;
     }
@@ -52,9 +55,8 @@ final class LogBinding {
             return;
         }
         absent = standIn;
-        Thread watch = new Thread(() -> await(standIn, bundles), "rmqtt-cluster-update");
-        watch.setDaemon(true);
-        watch.start();
+        ScheduledExecutorService watch = env.newExecutor("rmqtt-cluster-update", 1);
+        watch.execute(() -> watch(standIn, bundles, watch));
     }
 
     private static boolean isToRun(Bundle bundle) {
@@ -65,10 +67,12 @@ final class LogBinding {
         }
     }
 
-    private void await(CommandLog standIn, List<Bundle> bundles) {
-        while (absent == standIn && bundles.stream().allMatch(LogBinding::isToRun)) {
-            LockSupport.parkNanos(LOOK_NANOS);
+    private void watch(CommandLog standIn, List<Bundle> bundles, ScheduledExecutorService watch) {
+        if (absent == standIn && bundles.stream().allMatch(LogBinding::isToRun)) {
+            watch.schedule(() -> watch(standIn, bundles, watch), LOOK_NANOS, TimeUnit.NANOSECONDS);
+            return;
         }
+        watch.shutdown();
         synchronized (this) {
             if (absent == standIn) {
                 absent = null;

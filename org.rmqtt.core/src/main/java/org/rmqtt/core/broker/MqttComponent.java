@@ -83,7 +83,7 @@ public final class MqttComponent {
         try {
             Config config = new Settings("org.rmqtt.mqtt").as(Config.class, properties);
             broker.delayed().configure(config.delayed__publish__max(), config.delayed__publish__immediate());
-            broker.memory().setLimit(MemoryBudget.heapShare(config.max__memory__percent()));
+            broker.memory().setLimit(MemoryBudget.heapShare(broker.env(), config.max__memory__percent()));
             broker.limits().setMaxSessions(config.max__sessions());
             broker.registry().setStoresQos0(config.mqueue__store__qos0());
             broker.limits().setMaxWillBytes((int) ConfigValues.parseSize(config.max__will__size()));

@@ -62,7 +62,9 @@ final class NodeRuntime implements BrokerRuntime {
     }
 
     @Override
-    public CompletionStage<Boolean> publish(Message message) {
+    public CompletionStage<Boolean> publish(Message given) {
+        // a message that a plug-in publishes again is no duplicate
+        Message message = given.withNumber(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
             if (message.origin().kind() == Origin.Kind.ADMIN || message.topic().startsWith("$SYS/")) {
@@ -100,7 +102,7 @@ final class NodeRuntime implements BrokerRuntime {
                 : BrokerMessages.delay(
                         context, message.withNumber(context.delivery().nextNumber()), delayed.seconds(), null)) {
             case PUBLISH_NOW -> done.complete(broker.route(message).hasSubscribers());
-            case WAITS -> context.delivery().keeping().journal().whenKept(() -> done.complete(false));
+            case WAITS -> context.delivery().persistence().journal().whenKept(() -> done.complete(false));
             case REFUSED ->
                 done.completeExceptionally(new IllegalStateException("too many delayed messages are queued"));
         }
@@ -177,13 +179,14 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public List<Message> retained(String filter, int offset, int limit) {
-        return RetainedPage.of(broker.retained(), filter, System.currentTimeMillis(), offset, limit);
+        return RetainedPage.of(broker.retained(), filter, broker.env().currentTimeMillis(), offset, limit);
     }
 
     @Override
     public boolean removeRetained(String topic) {
-        boolean existed =
-                !broker.retained().select(topic, System.currentTimeMillis()).isEmpty();
+        boolean existed = !broker.retained()
+                .select(topic, broker.env().currentTimeMillis())
+                .isEmpty();
         broker.retained().accept(empty(topic));
         return existed;
     }
@@ -288,6 +291,6 @@ final class NodeRuntime implements BrokerRuntime {
                 true,
                 MessageProperties.NONE,
                 new Origin(Origin.Kind.ADMIN, nodeId(), "api", null, null),
-                System.currentTimeMillis());
+                broker.env().currentTimeMillis());
     }
 }

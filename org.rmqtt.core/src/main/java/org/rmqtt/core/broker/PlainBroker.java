@@ -8,6 +8,7 @@ import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
@@ -18,7 +19,7 @@ public final class PlainBroker implements AutoCloseable {
     /** A node that takes no clients before {@link #begin}. */
     public PlainBroker(int loopCount) {
         loops = new NettyLoops(loopCount, "nio");
-        broker = new Broker(1, loops);
+        broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
     }
 
     /**
@@ -39,7 +40,7 @@ public final class PlainBroker implements AutoCloseable {
     public ConnectionGate begin(Journal kept) throws IOException {
         if (kept != null) {
             broker.keptRetained().setWanted(true);
-            broker.keeper().use(kept);
+            broker.journal().use(kept);
             journal = kept;
         }
         broker.feeds().begin();
@@ -60,7 +61,7 @@ public final class PlainBroker implements AutoCloseable {
     public void close() {
         if (journal != null) {
             broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
-            broker.keeper().leave(journal);
+            broker.journal().leave(journal);
         }
         broker.close();
         loops.close();

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import java.util.concurrent.ExecutorService;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -30,9 +31,14 @@ public final class RetainStoreComponent {
     synchronized void setStore(RetainStore store, ServiceReference<RetainStore> reference) {
         current = store;
         String name = reference.getBundle().getSymbolicName();
-        Thread loader = new Thread(() -> load(store, name), "rmqtt-retain-load");
-        loader.setDaemon(true);
-        loader.start();
+        ExecutorService loader = broker.env().newExecutor("rmqtt-retain-load", 1);
+        loader.execute(() -> {
+            try {
+                load(store, name);
+            } finally {
+                loader.shutdown();
+            }
+        });
     }
 
     private void load(RetainStore store, String name) {

@@ -72,7 +72,7 @@ public final class SharedSubscriptionComponent {
             Config config = new Settings("org.rmqtt.shared.subscription").as(Config.class, properties);
             broker.nodeDelivery()
                     .setPicker(new SharedStrategy(
-                            SharedStrategy.Kind.of(config.strategy()), config.sticky__cache__size()));
+                            broker.env(), SharedStrategy.Kind.of(config.strategy()), config.sticky__cache__size()));
         } catch (IllegalArgumentException e) {
             LOG.error("shared subscriptions go on as they were: {}", e.getMessage());
         }

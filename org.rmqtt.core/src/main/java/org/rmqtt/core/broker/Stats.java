@@ -40,16 +40,17 @@ final class Stats {
     private volatile Map<String, Long> load = Map.of();
     private volatile long connectsEachSecond;
     private long sampledConnects;
-    private long sampledNanos = System.nanoTime();
+    private long sampledNanos;
 
     Stats(Broker broker) {
         this.broker = broker;
+        this.sampledNanos = broker.env().nanoTime();
     }
 
     /** Looks at all sessions, a thousand at a time on their loops, and keeps what has grown; on the first loop. */
     void sample() {
         long connects = broker.counters().sum(Counter.CONNECT);
-        long now = System.nanoTime();
+        long now = broker.env().nanoTime();
         connectsEachSecond = Math.round((connects - sampledConnects) * 1e9 / (now - sampledNanos));
         sampledConnects = connects;
         sampledNanos = now;

@@ -1,6 +1,5 @@
 package org.rmqtt.core.client;
 
-import java.util.concurrent.ThreadLocalRandom;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
@@ -50,7 +49,8 @@ final class AccessReview {
 
     /** Something could not be settled; not all clients try again at the same time. */
     void later() {
-        retryInSeconds = ThreadLocalRandom.current().nextInt(LEAST_RETRY_SECONDS, MOST_RETRY_SECONDS);
+        retryInSeconds =
+                LEAST_RETRY_SECONDS + client.context().env().randomInt(MOST_RETRY_SECONDS - LEAST_RETRY_SECONDS);
     }
 
     /** The session may have subscriptions that the rules of now have not seen. */

@@ -2,9 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.ArrayDeque;
 import org.rmqtt.api.packet.MqttPacket;
-import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.session.SessionTransfer;
 
 /**
  * The acknowledgements to one publisher, in the order in which its messages came [MQTT-4.6.0-2..4]: one that waits for
@@ -14,7 +12,7 @@ final class Acknowledgements {
     private static final int MAX_WAITING = 4096;
 
     private final ClientConnection client;
-    private final SessionTransfer transfer;
+
     private ArrayDeque<Waiting> waiting;
     private boolean held;
 
@@ -24,9 +22,8 @@ final class Acknowledgements {
         }
     }
 
-    Acknowledgements(ClientConnection client, SessionTransfer transfer) {
+    Acknowledgements(ClientConnection client) {
         this.client = client;
-        this.transfer = transfer;
     }
 
     boolean isEmpty() {
@@ -41,15 +38,13 @@ final class Acknowledgements {
     /** Sends an acknowledgement as soon as its ticket is done and all before it have been sent. */
     void send(MqttPacket packet, int packetId, Ticket ticket) {
         if (ticket == null && isEmpty()) {
-            send(packet, packetId);
+            client.connection().send(packet);
             return;
         }
         if (waiting == null) {
             waiting = new ArrayDeque<>();
         }
-        if (waiting.isEmpty()) {
-            transfer.beginPublishing();
-        }
+
         waiting.add(new Waiting(packet, packetId, ticket));
         if (ticket != null) {
             ticket.whenDone(this::drain);
@@ -60,27 +55,17 @@ final class Acknowledgements {
         }
     }
 
-    private void send(MqttPacket packet, int packetId) {
-        if (packet instanceof PubRec) {
-            client.session().records().taken(packetId);
-        }
-        client.connection().send(packet);
-    }
-
     private void drain() {
-        boolean any = !waiting.isEmpty();
+
         while (!waiting.isEmpty() && waiting.peek().isReady()) {
             Waiting next = waiting.poll();
             if (client.isOpen()) {
-                send(next.packet(), next.packetId());
+                client.connection().send(next.packet());
             }
         }
         if (held && waiting.size() < MAX_WAITING / 2) {
             held = false;
             client.release(Hold.ACKNOWLEDGEMENT);
-        }
-        if (any && waiting.isEmpty()) {
-            transfer.endPublishing();
         }
     }
 }

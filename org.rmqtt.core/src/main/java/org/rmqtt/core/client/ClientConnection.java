@@ -250,18 +250,18 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (packet instanceof Publish publish) {
             publishes.onPublish(publish);
             if (throttle != null) {
-                long now = System.nanoTime();
+                long now = context().env().nanoTime();
                 throttle.published(publish.topic().length() + publish.payload().length, now);
                 slowDown(now);
             }
         } else if (packet instanceof PubAck ack) {
-            acknowledged(session.outbound().onPubAck(ack), "PUBACK");
+            acknowledged(session.outbound().inflightMessages().onPubAck(ack), "PUBACK");
         } else if (packet instanceof PubRec rec) {
-            acknowledged(session.outbound().onPubRec(rec), "PUBREC");
+            acknowledged(session.outbound().inflightMessages().onPubRec(rec), "PUBREC");
         } else if (packet instanceof PubRel rel) {
             publishes.onPubRel(rel);
         } else if (packet instanceof PubComp comp) {
-            acknowledged(session.outbound().onPubComp(comp), "PUBCOMP");
+            acknowledged(session.outbound().inflightMessages().onPubComp(comp), "PUBCOMP");
         } else if (packet instanceof PingReq) {
             connection.send(PingResp.INSTANCE);
         } else if (packet instanceof Subscribe subscribe) {
@@ -303,7 +303,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     public void onReceived(int bytes) {
         count(Counter.BYTES_RECEIVED, bytes);
         if (throttle != null) {
-            long now = System.nanoTime();
+            long now = context().env().nanoTime();
             throttle.read(bytes, now);
             slowDown(now);
         }
@@ -384,7 +384,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             return true;
         }
         boolean isAcknowledged = publishes.finish();
-        return session.outbound().finish() && isAcknowledged;
+        return session.outbound().inflightMessages().finish() && isAcknowledged;
     }
 
     /** The broker disconnects the client, with the session going on. */
@@ -434,7 +434,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                                 left.epoch(),
                                 expirySeconds,
                                 willIsOwed,
-                                System.currentTimeMillis()),
+                                context().env().currentTimeMillis()),
                         ReplyHandler.NONE);
     }
 
@@ -483,7 +483,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                 itsClient.connection().remoteText());
         ConnectionPolicy.Limits limits = itsClient.connection().policy().limits();
         if (limits.publishesPerSecond() > 0 || limits.bytesPerSecond() > 0) {
-            throttle = new Throttle(limits, System.nanoTime());
+            throttle = new Throttle(limits, context().env().nanoTime());
         }
         publishes = new PublishFlow(this);
         subscribes = new SubscribeFlow(this);
@@ -512,7 +512,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
         } else {
-            session.outbound().retry(nowNanos);
+            session.outbound().inflightMessages().retry(nowNanos);
         }
         review.tick(nowMillis);
     }
@@ -520,7 +520,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** When a short Keep Alive may be over. */
     private void watch() {
         if (state == State.CONNECTED) {
-            long now = System.nanoTime();
+            long now = context().env().nanoTime();
             if (isLate(now)) {
                 context.loop().afterInput(this::endIfLate);
             }
@@ -538,7 +538,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** If the whole process has stood still, what came meanwhile has been read by now. */
     private void endIfLate() {
-        if (state == State.CONNECTED && isLate(System.nanoTime())) {
+        if (state == State.CONNECTED && isLate(context().env().nanoTime())) {
             context.counters().add(Counter.KEEP_ALIVE_TIMEOUT);
             disconnect(ReasonCode.KEEP_ALIVE_TIMEOUT, "nothing came for longer than Keep Alive allows");
         }

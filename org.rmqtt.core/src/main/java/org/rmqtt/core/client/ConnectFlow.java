@@ -1,7 +1,6 @@
 package org.rmqtt.core.client;
 
 import java.util.Objects;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.Negotiated;
@@ -95,8 +94,9 @@ final class ConnectFlow {
         connect = first;
         check = new ConnectCheck(
                 first, connection.info().policy(), contexts.limits().maxWillBytes());
-        String clientId =
-                first.clientId().isEmpty() ? UUID.randomUUID().toString().replace("-", "") : first.clientId();
+        String clientId = first.clientId().isEmpty()
+                ? client.context().env().randomUuid().toString().replace("-", "")
+                : first.clientId();
         String username = ConnectCheck.username(first, connection.info());
         info = new ClientInfo(
                 clientId,
@@ -164,7 +164,7 @@ final class ConnectFlow {
             return;
         }
         info = info.with((AuthDecision.Allow) login.decision());
-        if (info.grant().endMillis() <= System.currentTimeMillis()) {
+        if (info.grant().endMillis() <= client.context().env().currentTimeMillis()) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
@@ -288,7 +288,7 @@ final class ConnectFlow {
                 check.sessionExpirySeconds(),
                 will,
                 info.connection().policy().delivery().maxQueueMessages(),
-                System.currentTimeMillis(),
+                client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes());
         SessionLoop loop = connection.loop();
         generation = services.log().generation();
@@ -386,7 +386,7 @@ final class ConnectFlow {
             return;
         }
         claimed.takeOver(claim.epoch());
-        if (claimed.transfer().isAwaited()) {
+        if (claimed.residence().isRecovering()) {
             awaitArrival();
             return;
         }
@@ -452,7 +452,7 @@ final class ConnectFlow {
             return;
         }
         arrivalAwaited = true;
-        claimed.transfer().whenArrived(() -> {
+        claimed.whenRecovered(() -> {
             if (arrivalAwaited) {
                 arrivalAwaited = false;
                 attach();
@@ -495,7 +495,7 @@ final class ConnectFlow {
                                 claim.epoch(),
                                 expiry,
                                 false,
-                                System.currentTimeMillis()),
+                                client.context().env().currentTimeMillis()),
                         ReplyHandler.NONE);
     }
 

@@ -190,6 +190,7 @@ public abstract class InnerConnection implements Connection {
 
     @Override
     public final long lastReadNanos() {
-        return System.nanoTime();
+        // it has no Keep Alive
+        return 0;
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.env.Environment;
 
 /**
  * The verdicts of one connection that still hold. The last one costs no table; the others take from the room of the node, and the
@@ -25,11 +26,11 @@ final class KeptVerdicts {
      * @param bytes what is left
      * @param onDisplaced counts a verdict that is not kept for as long as it holds
      */
-    record Room(Semaphore bytes, Runnable onDisplaced) {}
+    record Room(Environment env, Semaphore bytes, Runnable onDisplaced) {}
 
     private record Entry(Authorization.Request request, Permission permission, long sinceNanos, long holdsNanos) {
-        boolean holds() {
-            return holdsNanos == Long.MAX_VALUE || System.nanoTime() - sinceNanos < holdsNanos;
+        boolean holds(Environment env) {
+            return holdsNanos == Long.MAX_VALUE || env.nanoTime() - sinceNanos < holdsNanos;
         }
 
         int bytes() {
@@ -47,16 +48,16 @@ final class KeptVerdicts {
         if (found == null || !found.request.is(action, topic, qos, retain)) {
             found = others == null ? null : others.get(new Authorization.Request(action, topic, qos, retain));
         }
-        return found != null && found.holds() ? found.permission : null;
+        return found != null && found.holds(room.env()) ? found.permission : null;
     }
 
     void put(Authorization.Request request, Permission permission, long holdsMillis) {
         Entry before = last;
-        last = new Entry(request, permission, System.nanoTime(), TimeUnit.MILLISECONDS.toNanos(holdsMillis));
+        last = new Entry(request, permission, room.env().nanoTime(), TimeUnit.MILLISECONDS.toNanos(holdsMillis));
         if (others != null) {
             release(others.remove(request));
         }
-        if (before != null && !before.request.equals(request) && before.holds()) {
+        if (before != null && !before.request.equals(request) && before.holds(room.env())) {
             putAside(before);
         }
     }

@@ -66,8 +66,8 @@ public final class LoopConnections {
         if (stopped) {
             return;
         }
-        long now = System.nanoTime();
-        long nowMillis = System.currentTimeMillis();
+        long now = context.env().nanoTime();
+        long nowMillis = context.env().currentTimeMillis();
         for (int i = connections.size() - 1; i >= 0; i--) {
             connections.get(i).tick(now, nowMillis);
         }

@@ -2,7 +2,6 @@ package org.rmqtt.core.client;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.session.LoopContext;
 
@@ -34,16 +33,17 @@ public final class LoopDisconnector {
      */
     public static void finishAll(LoopConnections connections, Runnable done) {
         LoopContext context = connections.context();
-        context.loop().execute(() -> finish(connections.all(), context.loop(), System.nanoTime() + FINISH_NANOS, done));
+        context.loop()
+                .execute(() -> finish(connections.all(), context, context.env().nanoTime() + FINISH_NANOS, done));
     }
 
-    private static void finish(List<ClientConnection> some, SessionLoop loop, long deadline, Runnable done) {
+    private static void finish(List<ClientConnection> some, LoopContext context, long deadline, Runnable done) {
         List<ClientConnection> busy =
                 some.stream().filter(each -> each.isOpen() && !each.finish()).toList();
-        if (busy.isEmpty() || System.nanoTime() - deadline > 0) {
+        if (busy.isEmpty() || context.env().nanoTime() - deadline > 0) {
             done.run();
         } else {
-            loop.schedule(() -> finish(busy, loop, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
+            context.loop().schedule(() -> finish(busy, context, deadline, done), POLL_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
 }

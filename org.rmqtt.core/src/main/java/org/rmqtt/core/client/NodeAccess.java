@@ -27,6 +27,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.Hooks;
@@ -47,6 +48,7 @@ public final class NodeAccess implements AccessControl {
 
     /** For the connections of these loops; the function gives the subscriptions of a client id. */
     public NodeAccess(
+            Environment env,
             Hooks hooks,
             Counters counters,
             List<LoopConnections> loops,
@@ -54,8 +56,8 @@ public final class NodeAccess implements AccessControl {
         this.hooks = hooks;
         this.loops = loops;
         this.subscriptions = subscriptions;
-        int bytes = (int) Math.min(Integer.MAX_VALUE, Runtime.getRuntime().maxMemory() / HEAP_PARTS);
-        room = new KeptVerdicts.Room(new Semaphore(bytes), () -> counters.add(Counter.VERDICT_DISPLACED));
+        int bytes = (int) Math.min(Integer.MAX_VALUE, env.maxHeapBytes() / HEAP_PARTS);
+        room = new KeptVerdicts.Room(env, new Semaphore(bytes), () -> counters.add(Counter.VERDICT_DISPLACED));
         hooks.whenAccessChanges(() -> forEach(client -> client.review().look()));
     }
 

@@ -1,8 +1,6 @@
 package org.rmqtt.core.client;
 
-import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
@@ -20,12 +18,13 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
-import org.rmqtt.core.copies.MessageNumbers;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.delivery.Keeping;
+import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.delivery.Routed;
-import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.inbox.ReceivedPublishes;
+import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
@@ -55,11 +54,11 @@ final class PublishFlow {
     private final ConnectionPolicy policy;
     private final Authorization authorization;
     private final Acknowledgements acknowledgements;
-    private final Keeping keeping;
+    private final PersistenceTracker persistence;
     private final boolean v5;
 
     /** The number of the last QoS 2 message. */
-    private long row = newRow();
+    private long row;
 
     /** Made for the first QoS 2 message. */
     private PublishOrder order;
@@ -88,9 +87,10 @@ final class PublishFlow {
         this.session = client.session();
         this.policy = client.client().connection().policy();
         this.authorization = client.authorization();
-        this.acknowledgements = new Acknowledgements(client, session.transfer());
-        this.keeping = context.delivery().keeping();
+        this.acknowledgements = new Acknowledgements(client);
+        this.persistence = context.delivery().persistence();
         this.v5 = client.isV5();
+        this.row = newRow();
     }
 
     /** The connection is about to end: what comes from now on has come too late. Tells whether all before is acknowledged. */
@@ -116,7 +116,7 @@ final class PublishFlow {
         if (packet.qos() == QoS.EXACTLY_ONCE) {
             if (session.unreleased().contains(packet.packetId())) {
                 context.counters().add(Counter.PUBLISH_DUPLICATE);
-                long number = session.records().numberToOffer(packet.packetId());
+                long number = received().numberToOffer(packet.packetId());
                 if (number == 0) {
                     repeated(null, packet.packetId(), NOW);
                 } else {
@@ -155,8 +155,8 @@ final class PublishFlow {
         return row;
     }
 
-    private static long newRow() {
-        return ThreadLocalRandom.current().nextLong() << MessageNumbers.ROW_BITS;
+    private long newRow() {
+        return context.env().randomLong() << MessageNumbers.ROW_BITS;
     }
 
     private Message message(Publish packet, long number) {
@@ -167,16 +167,16 @@ final class PublishFlow {
                 packet.retain(),
                 packet.properties(),
                 client.origin(),
-                System.currentTimeMillis(),
+                context.env().currentTimeMillis(),
                 number);
     }
 
     /** A message has come again that has not been released; null if everybody has it. */
     private void repeated(Message message, int packetId, long delaySeconds) {
-        if (session.hasCopies()) {
+        if (session.inbox().isPersistent()) {
             order = order == null ? new PublishOrder(client) : order;
             // what the connection before has brought may still wait to be routed
-            session.records().whenKept(order.add(() -> answerAgain(message, packetId, delaySeconds)));
+            session.inbox().whenCommitted(order.add(() -> answerAgain(message, packetId, delaySeconds)));
         } else {
             answerAgain(message, packetId, delaySeconds);
         }
@@ -187,33 +187,24 @@ final class PublishFlow {
             return;
         }
         // also for a connection that is gone: what it has brought behind this one is routed too
-        long number = session.records().numberToOffer(packetId);
+        long number = received().numberToOffer(packetId);
         if (number != 0
                 && delaySeconds != NOW
                 && holdBack(message.withNumber(number), QoS.EXACTLY_ONCE, packetId, delaySeconds)) {
             // the node that has had it before may have died before it was written
             return;
         }
-        if (message != null && number != 0 && message.qos() != QoS.EXACTLY_ONCE) {
-            // an interceptor has said that it may come twice
-            routeNow(message, QoS.EXACTLY_ONCE, packetId);
-        } else if (message != null && number != 0) {
-            // an earlier connection has brought it, and nobody knows any more who has got it
-            Ticket ticket =
-                    context.offer(message.withNumber(number), session.records().picked(packetId));
+        if (message != null && number != 0) {
+            // an earlier connection has brought it, and nobody knows any more who has received it
+            routeNow(message.withNumber(number), QoS.EXACTLY_ONCE, packetId, true);
+        } else {
+            // a delayed message is accepted before it is written
             acknowledge(
                     QoS.EXACTLY_ONCE,
                     packetId,
                     ReasonCode.SUCCESS,
                     null,
-                    message.retain() ? keeping.awaitJournal(ticket) : ticket);
-        } else {
-            // a delayed one is taken before it is written
-            session.records()
-                    .whenTaken(
-                            packetId,
-                            () -> acknowledge(
-                                    QoS.EXACTLY_ONCE, packetId, ReasonCode.SUCCESS, null, keeping.awaitJournal(null)));
+                    persistence.awaitJournal(received().pending(packetId)));
         }
     }
 
@@ -250,9 +241,9 @@ final class PublishFlow {
         boolean known = session.unreleased().remove(packet.packetId());
         PubComp answer = new PubComp(
                 packet.packetId(), known || !v5 ? ReasonCode.SUCCESS : ReasonCode.PACKET_IDENTIFIER_NOT_FOUND);
-        session.records().release(packet.packetId());
+        received().release(packet.packetId());
         // also if it is not known any more: it may have been released on the connection before, a moment ago
-        session.records().whenKept(() -> {
+        session.inbox().whenCommitted(() -> {
             if (client.isOpen()) {
                 connection.send(answer);
             }
@@ -371,7 +362,7 @@ final class PublishFlow {
             repeated(message, packetId, delaySeconds);
             return;
         }
-        if (qos != QoS.AT_MOST_ONCE && !keeping.hasRoom()) {
+        if (qos != QoS.AT_MOST_ONCE && !persistence.hasRoom()) {
             if (v5) {
                 refuse(
                         new Incoming(message, qos, packetId, delaySeconds),
@@ -382,7 +373,7 @@ final class PublishFlow {
             // this one is acknowledged when there is room again; the next one is not read before
             client.hold(Hold.STORAGE);
             pollStorage(0);
-        } else if (qos != QoS.AT_MOST_ONCE && keeping.isCrowded()) {
+        } else if (qos != QoS.AT_MOST_ONCE && persistence.isCrowded()) {
             client.hold(Hold.STORAGE);
             pollStorage(MOST_MEMORY_POLLS);
         }
@@ -401,7 +392,7 @@ final class PublishFlow {
         context.loop()
                 .schedule(
                         () -> {
-                            if (keeping.hasRoom() && (forMemory == 0 || !keeping.isCrowded())) {
+                            if (persistence.hasRoom() && (forMemory == 0 || !persistence.isCrowded())) {
                                 client.release(Hold.STORAGE);
                             } else {
                                 pollStorage(Math.max(0, forMemory - 1));
@@ -423,26 +414,29 @@ final class PublishFlow {
     private void inOrder(Message message, QoS qos, int packetId, Runnable goOn) {
         order = order == null ? new PublishOrder(client) : order;
         PublishOrder.Place place = order.add(goOn);
-        if (qos != QoS.EXACTLY_ONCE || session.records().receive(message, packetId, place)) {
+        if (qos != QoS.EXACTLY_ONCE || received().begin(message, packetId, place)) {
             place.run();
         }
     }
 
     private void routeNow(Message message, QoS qos, int packetId) {
-        List<SharedPick> chosen = List.of();
+        routeNow(message, qos, packetId, false);
+    }
+
+    private void routeNow(Message message, QoS qos, int packetId, boolean isRepeat) {
         if (qos == QoS.EXACTLY_ONCE) {
-            context.delivery().begins(message);
-            chosen = session.records().picked(packetId);
-            context.delivery().follow(chosen);
+            context.delivery().follow(received().picks(packetId));
         }
-        Routed routed = context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
-        if (qos == QoS.EXACTLY_ONCE && !routed.picked().equals(chosen)) {
-            session.records().picked(packetId, routed.picked());
-        }
+        Routed routed = isRepeat && MessageHeader.isOnce(message)
+                ? context.routeAgain(message)
+                : context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
         ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
         Ticket ticket = routed.ticket();
         if (qos != QoS.AT_MOST_ONCE && message.retain()) {
-            ticket = keeping.awaitJournal(ticket);
+            ticket = persistence.awaitJournal(ticket);
+        }
+        if (qos == QoS.EXACTLY_ONCE) {
+            ticket = received().routed(packetId, routed.picked(), ticket);
         }
         acknowledge(qos, packetId, reason, null, ticket);
         if (context.delivery().isCongested()) {
@@ -470,7 +464,7 @@ final class PublishFlow {
     // ---- delayed messages
 
     private void delay(Message message, QoS qos, int packetId, long seconds) {
-        if (session.hasCopies()) {
+        if (session.isReplicated()) {
             inOrder(message, qos, packetId, () -> {
                 if (!holdBack(message, qos, packetId, seconds)) {
                     routeNow(message, qos, packetId);
@@ -483,12 +477,12 @@ final class PublishFlow {
 
     /** Lets a message wait for its time, or refuses it; false if it is to be routed at once instead. */
     private boolean holdBack(Message message, QoS qos, int packetId, long seconds) {
-        boolean isInCopies = qos == QoS.EXACTLY_ONCE && session.hasCopies();
+        boolean isInCopies = qos == QoS.EXACTLY_ONCE && session.isReplicated();
         // with the number that the copies have, it is known again if another node takes it, too
         Message later =
                 isInCopies ? message : message.withNumber(context.delivery().nextNumber());
         Runnable withIt =
-                qos == QoS.EXACTLY_ONCE && !isInCopies ? () -> session.records().unreleased(packetId) : null;
+                qos == QoS.EXACTLY_ONCE && !isInCopies ? () -> received().complete(packetId) : null;
         DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withIt);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
 
@@ -499,10 +493,10 @@ final class PublishFlow {
         } else if (outcome == DelayedMessages.Outcome.WAITS) {
 
             if (isInCopies) {
-                session.records().taken(packetId);
-                keeping.journal().whenKept(() -> tellCopies(packetId));
+                received().routed(packetId, received().picks(packetId), null);
+                persistence.journal().whenKept(() -> tellCopies(packetId));
             }
-            acknowledge(qos, packetId, ReasonCode.SUCCESS, null, keeping.awaitJournal(null));
+            acknowledge(qos, packetId, ReasonCode.SUCCESS, null, persistence.awaitJournal(null));
         }
         return outcome != DelayedMessages.Outcome.PUBLISH_NOW;
     }
@@ -510,7 +504,7 @@ final class PublishFlow {
     /** This node has a delayed message for sure: if its client brings it again, wherever, that is only answered. */
     private void tellCopies(int packetId) {
         if (!session.isEnded() && session.unreleased().contains(packetId)) {
-            session.records().unreleased(packetId);
+            received().complete(packetId);
         }
     }
 
@@ -532,7 +526,7 @@ final class PublishFlow {
         if (incoming.qos() == QoS.EXACTLY_ONCE) {
             if (v5) {
                 session.unreleased().remove(incoming.packetId());
-                session.records().release(incoming.packetId());
+                received().release(incoming.packetId());
             } else {
                 session.unreleased().add(incoming.packetId());
             }
@@ -550,5 +544,9 @@ final class PublishFlow {
                 ? new PubAck(packetId, reason, properties)
                 : new PubRec(packetId, reason, properties);
         acknowledgements.send(packet, packetId, ticket);
+    }
+
+    private ReceivedPublishes received() {
+        return session.inbox().received();
     }
 }

@@ -1,5 +1,7 @@
 package org.rmqtt.core.client;
 
+import java.util.function.BooleanSupplier;
+
 /** Stops reading all clients of a loop for a while. */
 public final class ReadingHold {
     private ReadingHold() {}
@@ -9,8 +11,9 @@ public final class ReadingHold {
      *
      * @param done called on the loop when that is done
      */
-    public static void set(LoopConnections connections, boolean held, Runnable done) {
+    public static void set(LoopConnections connections, BooleanSupplier isHeld, Runnable done) {
         connections.context().loop().execute(() -> {
+            boolean held = isHeld.getAsBoolean();
             for (ClientConnection connection : connections.all()) {
                 if (held) {
                     connection.hold(Hold.RETURN);

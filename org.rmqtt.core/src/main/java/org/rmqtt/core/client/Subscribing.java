@@ -146,7 +146,7 @@ public final class Subscribing {
             return;
         }
         String matched = filter.filter().filter();
-        long now = System.currentTimeMillis();
+        long now = session.context().env().currentTimeMillis();
         List<Message> found = services.retained().select(matched, now);
         for (Message own : services.retained().select(DirectTopics.of(session.clientId(), matched), now)) {
             // behind the prefix a wildcard matches $ too

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.core.env.Environment;
 
 /** Stands for the log of a member while its plug-in is being updated: the node is as if it were cut off. Thread-safe. */
 final class AbsentLog implements CommandLog {
@@ -17,12 +18,18 @@ final class AbsentLog implements CommandLog {
     private static final LogStatus STATUS = new LogStatus(
             "", "down", "the cluster plug-in is not back from its update", 0, 0, -1, List.of(), Map.of(), Map.of());
 
-    private final long end = System.nanoTime() + PATIENCE.toNanos();
+    private final Environment env;
+    private final long end;
     private final CompletableFuture<Void> replaced = new CompletableFuture<>();
+
+    AbsentLog(Environment env) {
+        this.env = env;
+        this.end = env.nanoTime() + PATIENCE.toNanos();
+    }
 
     /** How much is left of the patience with a log; 0 for one that is there. */
     static long millisLeft(CommandLog log) {
-        return log instanceof AbsentLog absent ? Math.max(0, (absent.end - System.nanoTime()) / 1_000_000) : 0;
+        return log instanceof AbsentLog absent ? Math.max(0, (absent.end - absent.env.nanoTime()) / 1_000_000) : 0;
     }
 
     /** The next log is there and has caught up, or none is to come. */

@@ -4,40 +4,40 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
-import org.rmqtt.core.cluster.handover.Handovers;
-import org.rmqtt.core.cluster.handover.InboxMover;
-import org.rmqtt.core.cluster.handover.MovesWhileJoining;
-import org.rmqtt.core.cluster.handover.SessionMover;
-import org.rmqtt.core.cluster.handover.StateInstaller;
-import org.rmqtt.core.copies.CopyJournal;
-import org.rmqtt.core.keep.KeptClients;
-import org.rmqtt.core.keep.LoneState;
+import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.cluster.failover.LeaveBarrier;
+import org.rmqtt.core.cluster.failover.RejoinBarrier;
+import org.rmqtt.core.cluster.failover.StateInstaller;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
+import org.rmqtt.core.recovery.PersistentClients;
+import org.rmqtt.core.recovery.StandaloneState;
+import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.Inboxes;
+import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionReaper;
-import org.rmqtt.core.session.Shelves;
 import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply;
@@ -47,97 +47,79 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's place in a cluster, or its life without one. It exchanges the log behind the running broker, moves sessions,
- * and watches over the other nodes. What changes the place runs on one thread of its own.
- *
- * <pre>
- * ALONE     a log is there                      JOINING   the gate is closed, local sessions are imported
- * JOINING   all imported                        MEMBER
- * JOINING   the log fails                       ALONE     nothing has changed; tried again later
- * MEMBER    declared down by the others         JOINING   what is still connected is imported again
- * MEMBER    the log is about to go              ALONE     connected sessions stay, others are handed over
- * MEMBER    the log goes, to come back          MEMBER    as if cut off until then
- * </pre>
+ * This node's {@link Membership}: it exchanges the log behind the running broker as a cluster's log comes and goes. Everything that
+ * changes the membership is one of the {@link Operations}, except that the applier expels a node that was declared down.
  */
-public final class Cluster implements StateReplica.Watcher, LoneState, AutoCloseable {
+public final class Cluster implements StateReplica.Watcher, StandaloneState, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long RETRY_MILLIS = 1000;
-    /** No log of a cluster comes to here, so that no index, epoch or incarnation of one means anything in the other. */
-    private static final long FIRST_ALONE = 1L << 62;
+    /** The logger of joining and leaving. */
+    static final String LOGGER = "org.rmqtt.core.cluster.LogExchange";
 
     private static final long DRAIN_MILLIS = 15_000;
     private static final long LEAVE_MILLIS = 5000;
     private static final long FINISH_MILLIS = 3000;
 
-    /** So long later a node that has no memory for its messages tries again to come into the cluster. */
-    private static final long NO_MEMORY_MILLIS = 10_000;
-
     final ClusterParts parts;
     final StateReplica replica;
     final PeerHub hub;
-    final Handovers handovers;
     final Liveness liveness;
     final RetainedSync retainedSync;
-    private final StateInstaller installer;
-    private final SessionMover mover;
     final InboxMover inboxes;
-    private final StateObserver reaper;
     final Heartbeat heartbeat;
-    private final LogExchange exchange = new LogExchange(this);
-    private final MemberReadiness readiness = new MemberReadiness(this);
+    final RejoinBarrier rejoinBarrier;
     final ScheduledExecutorService thread;
+    final Operations operations;
+    final StandaloneLog standalone;
+    private final StateInstaller installer;
+    private final StateObserver reaper;
+    private final MemberReadiness readiness = new MemberReadiness(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     private volatile CommandLog log;
+
+    // changed under the lock of the replica
+    private volatile Membership membership = Membership.STANDALONE;
+
+    /** This node's incarnation; null unless it is a {@link Membership#MEMBER}. */
     private volatile NodeRef member;
-    private volatile List<Imports.Session> lost;
 
-    /** A number that makes the present life of this node known again. */
-    volatile long instance;
+    /** The connected sessions with which an {@link Membership#EXPELLED} node returns. */
+    private List<Imports.Session> returning;
 
-    /** Up to where this node routed by the table of the life that it has lost last. */
-    volatile long lostAt;
+    /** Null unless this node has missed commands. */
+    private FormerPlaces former;
 
-    /** Null unless this node has missed something. */
-    private volatile FormerPlaces former;
+    /** Who observes the shared state while this node is in the cluster. */
+    private StateObserver followers;
 
-    /** Who hears of the shared state while this node has a place in the cluster. */
-    private volatile StateObserver followers;
+    /** Null unless the node is {@link Membership#LEAVING}. */
+    volatile LeaveBarrier leaveBarrier;
 
-    private boolean waitsForCluster;
-    private volatile KeptClients kept;
+    /** Null until the clients are told that the process ends. */
+    private CompletableFuture<Void> clientsFinished;
+
+    private volatile PersistentClients kept;
     private volatile Function<BrokerState, StateObserver> loneObserver = state -> new StateObserver() {};
 
     /** A node that is alone and has no log yet: {@link #startAlone} gives it one. */
     public Cluster(ClusterParts parts) {
         this.parts = parts;
-        this.thread = Executors.newSingleThreadScheduledExecutor(action -> {
-            Thread made = new Thread(action, "rmqtt-cluster");
-            made.setDaemon(true);
-            return made;
-        });
-        this.replica = new StateReplica();
+        Environment env = parts.env();
+        this.thread = env.newExecutor("rmqtt-cluster", 1);
+        this.operations = new Operations(env, thread);
+        this.standalone = new StandaloneLog(this);
+        this.replica = new StateReplica(env);
         this.hub = new PeerHub(parts.routing(), parts.nodeDelivery(), parts.loops(), parts.counters());
-        this.handovers = new Handovers(
-                parts.nodeId(), hub, parts.registry(), parts.routing().departures(), parts.counters(), replica::client);
+        this.rejoinBarrier = new RejoinBarrier(hub);
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =
-                new RetainedSync(parts.retained(), hub, parts.loops().get(0), System::nanoTime);
+                new RetainedSync(parts.retained(), hub, parts.loops().get(0), env::nanoTime);
         this.reaper = new SessionReaper(parts.registry());
-        this.mover = new SessionMover(
-                parts.nodeId(),
-                parts.loops(),
-                parts.registry(),
-                parts.shells(),
-                parts.nodeDelivery(),
-                hub,
-                parts.routing().departures(),
-                handovers,
-                parts.side());
         this.inboxes = new InboxMover(
                 parts.nodeId(),
                 parts.loops(),
                 parts.registry(),
-                parts.shells(),
+                parts.homes(),
                 replica::client,
                 replica::clients,
                 parts.nodeDelivery(),
@@ -151,12 +133,19 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
                 parts.shells(),
                 parts.routing(),
                 parts.obligations(),
-                mover,
                 inboxes);
-        this.heartbeat = new Heartbeat(this, new Reconciler(parts.registry(), parts.log()));
-        RetainedCopies copies = new RetainedCopies(parts.retained(), parts.counters());
+        this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.log()));
+        RetainedCopies copies = new RetainedCopies(env, parts.retained(), parts.counters());
         hub.start(
-                new PeerDispatcher(handovers, inboxes, retainedSync, copies, liveness, replica, parts.counters()),
+                new PeerDispatcher(
+                        () -> leaveBarrier,
+                        rejoinBarrier,
+                        inboxes,
+                        retainedSync,
+                        copies,
+                        liveness,
+                        replica,
+                        parts.counters()),
                 message -> copies.current(message.topic()));
     }
 
@@ -166,7 +155,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     }
 
     /** Who keeps the state while this node is alone; before {@link #startAlone}. */
-    public void keptBy(KeptClients newKept) {
+    public void keptBy(PersistentClients newKept) {
         kept = newKept;
     }
 
@@ -182,35 +171,24 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
 
     /** Begins with a log of this node only. */
     public void startAlone() {
-        BrokerState state = new BrokerState(new StateObserver() {});
-        NodeRef ref = upAlone(state);
-        installAlone(state, List.of());
-        exchange.openAlone(state, ref);
+        standalone.reset(List.of());
+        standalone.install();
+        standalone.open();
     }
 
-    /** Begins a log of this node only. */
-    NodeRef upAlone(BrokerState state) {
-        // nobody hears of the store, whose number may still come with the journal
-        return ((CommandReply.Up) state.apply(FIRST_ALONE, nodeUp(System.nanoTime(), 0))).node();
-    }
-
-    /** What tells the other nodes that this one is up, and what it keeps copies of inboxes in. */
-    Command.NodeUp nodeUp(long instance) {
-        return nodeUp(instance, inboxes.kept().number());
-    }
-
-    private Command.NodeUp nodeUp(long instance, long store) {
+    /** {@code store} identifies the storage of this node's replicas. */
+    Command.NodeUp nodeUp(long instance, long store) {
         return new Command.NodeUp(
                 parts.nodeId(),
                 instance,
                 BrokerState.FIRST_LEVEL,
                 BrokerState.LEVEL,
-                System.currentTimeMillis(),
+                parts.env().currentTimeMillis(),
                 store);
     }
 
     void installAlone(BrokerState state, List<Obligation> leftBehind) {
-        exchange.local = state;
+
         List<StateObserver> after = new ArrayList<>(List.of(reaper, loneObserver.apply(state)));
         if (kept != null) {
             kept.follow(state);
@@ -224,28 +202,86 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     }
 
     /** Inside {@link StateReplica#with}. */
-    void installReplica(
-            BrokerState state, NodeRef ref, List<Obligation> leftBehind, MovesWhileJoining movesWhileJoining) {
-        movesWhileJoining.tellAdoptions(state, mover);
+    private void installReplica(BrokerState state, NodeRef ref, List<Obligation> leftBehind) {
+        parts.nodeDelivery().journal().setReplicated(true);
         List<MovedClient> moved = former == null ? null : former.movedBy(state);
         former = null;
         // before sessions leave: what this node has not passed on goes to where they are now
         Runnable tellMoves = moved == null ? () -> {} : () -> hub.haveMoved(moved, state.nodes());
         followers = installer.install(
                 state,
-                List.of(hub.early(), inboxes, mover),
-                List.of(inboxes.late(), reaper, new OwnFate(), heartbeat, liveness, hub),
+                List.of(hub.early(), inboxes),
+                List.of(inboxes.late(), reaper, new OwnFate(), liveness, hub),
                 tellMoves);
         replica.observe(followers, this);
-
         inboxes.follow(state, ref);
         hub.join(ref, state.nodes());
         inboxes.joined();
-        handovers.sendBarriers(state.appliedIndex());
-        movesWhileJoining.tellDepartures(ref, mover, hub);
         liveness.restart();
         // wills go to all nodes, so not before the loops know the way there
         parts.obligations().reset(state.obligations(), leftBehind);
+    }
+
+    // ---- the membership
+
+    private void moveTo(Membership next) {
+        replica.with(state -> {
+            if (!membership.mayBecome(next)) {
+                throw new IllegalStateException("a node cannot go from " + membership + " to " + next);
+            }
+            membership = next;
+            return null;
+        });
+    }
+
+    /** The last step of joining; inside {@link StateReplica#with}. */
+    void becomeMember(BrokerState state, NodeRef ref, List<Obligation> leftBehind) {
+        moveTo(Membership.MEMBER);
+        returning = null;
+        installReplica(state, ref, leftBehind);
+        member = ref;
+        parts.retained().replicate(parts.nodeId());
+        retainedSync.joined();
+        parts.side().setLeftBehind(Set.of());
+        parts.side().setEverywhere(this::whenAppliedEverywhere);
+        parts.side().setInboxes(inboxes);
+        parts.log().open(replica, ref);
+    }
+
+    /** The last step of leaving: continues with a standalone log and these sessions. */
+    void becomeStandalone(List<Imports.Session> staying) {
+        parts.side().setInboxes(Inboxes.NONE);
+        standalone.reset(staying);
+        hub.leave();
+        Set<String> stay =
+                staying.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());
+        replica.with(shared -> {
+            replica.observeNothing();
+            former = null;
+            returning = null;
+            List<ClientRecord> behind = shared.clients().stream()
+                    .filter(client -> client.inbox() != null && !stay.contains(client.clientId()))
+                    .toList();
+            inboxes.leaveBehind(behind);
+            parts.side()
+                    .setLeftBehind(behind.stream().map(ClientRecord::clientId).collect(Collectors.toSet()));
+            return null;
+        });
+        standalone.install();
+        inboxes.leave();
+        parts.registry().all().forEach(session -> session.residence().resetOwnership());
+        replica.takeBack(parts.log()::submit);
+        leaveBarrier = null;
+        retainedSync.forget();
+        standalone.open();
+        moveTo(Membership.STANDALONE);
+        LOG.info("node {} goes on without the cluster", parts.nodeId());
+    }
+
+    /** How the connection of a client has ended; null if it is connected, or has not been connected to this process. */
+    Session.Leaving leaving(String clientId) {
+        Session session = parts.registry().get(clientId);
+        return session == null || session.isOnline() ? null : session.leaving();
     }
 
     /** Changes the settings; any thread. */
@@ -287,11 +323,11 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */
     public void setLog(CommandLog newLog) {
         CommandLog before = use(newLog);
-        thread.execute(() -> {
+        operations.submit(() -> {
             if (before instanceof AbsentLog && log == newLog) {
                 resume(newLog);
             }
-            join(newLog, lost);
+            return join(newLog);
         });
     }
 
@@ -315,22 +351,23 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         if (log != oldLog || !isMember()) {
             return null;
         }
-        AbsentLog absent = new AbsentLog();
-        takeLeave(() -> suspend(oldLog, absent), LEAVE_MILLIS);
+        AbsentLog absent = new AbsentLog(parts.env());
+        await(() -> suspend(oldLog, absent), LEAVE_MILLIS);
         replace(oldLog, absent);
         return absent;
     }
 
-    private void suspend(CommandLog oldLog, AbsentLog absent) {
-        if (log == oldLog) {
-            LOG.info("node {} keeps its place in the cluster while the plug-in is updated", parts.nodeId());
-            heartbeat.tell(AbsentLog.millisLeft(absent));
-            inboxes.rest(true);
-            exchange.suspend(oldLog);
-            // before the next heartbeat, which would say that the node is back
+    private CompletableFuture<Void> suspend(CommandLog oldLog, AbsentLog absent) {
+        if (log != oldLog) {
+            return Operations.DONE;
+        }
+        LOG.info("node {} keeps its place in the cluster while the plug-in is updated", parts.nodeId());
+        heartbeat.suspend(absent);
+        inboxes.rest(true);
+        return new LeaveOperation(this).suspend().thenRun(() -> {
             replace(oldLog, absent);
             thread.schedule(() -> losePatience(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
-        }
+        });
     }
 
     private synchronized void replace(CommandLog oldLog, AbsentLog absent) {
@@ -347,6 +384,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
     }
 
     private void resume(CommandLog newLog) {
+        heartbeat.resume();
         inboxes.rest(false);
         NodeRef ref = letCommandsThrough();
         if (ref != null) {
@@ -374,90 +412,112 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         if (log != oldLog) {
             return;
         }
-        takeLeave(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
+        await(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
         use(null);
         inboxes.rest(false);
-        parts.nodeDelivery().journal().stayInMemory(false);
+        heartbeat.resume();
     }
 
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
     public void finish() {
         if (member != null) {
-            takeLeave(exchange::finish, FINISH_MILLIS);
+            await(this::finishOnce, FINISH_MILLIS);
         }
     }
 
-    private void takeLeave(Runnable step, long limitMillis) {
-        try {
-            thread.submit(step).get(limitMillis, TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.error("the node could not take leave of the cluster in order", e);
+    CompletableFuture<Void> finishOnce() {
+        clientsFinished = clientsFinished == null ? new LeaveOperation(this).finishClients() : clientsFinished;
+        return clientsFinished;
+    }
+
+    /** Blocks the caller, which is about to take the log away, until an operation is done. */
+    private void await(Supplier<CompletableFuture<Void>> operation, long limitMillis) {
+        if (!parts.env().await(operations.submit(operation), limitMillis)) {
+            LOG.error("Leaving the cluster gracefully timed out after {} ms", limitMillis);
         }
     }
 
-    private void join(CommandLog newLog, List<Imports.Session> returning) {
-        if (log != newLog || member != null) {
-            return;
+    private CompletableFuture<Void> join(CommandLog newLog) {
+        Membership before = membership;
+        if (log != newLog || before == Membership.MEMBER) {
+            return Operations.DONE;
         }
-        parts.nodeDelivery().journal().stayInMemory(true);
-        if (!Shelves.bringBack(parts.registry().all())) {
-            parts.nodeDelivery().journal().stayInMemory(false);
-            LOG.warn(
-                    "this node does not come into the cluster yet: it has no memory for messages that are only in its storage");
-            thread.schedule(() -> join(newLog, returning), NO_MEMORY_MILLIS, TimeUnit.MILLISECONDS);
-            return;
+        if (before != Membership.EXPELLED) {
+            moveTo(Membership.JOINING);
         }
-        parts.log().close();
-        NodeRef ref = exchange.join(returning);
-        if (ref == null) {
-            refuseMeanwhile();
-            thread.schedule(() -> join(newLog, returning), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            return;
+        return new JoinOperation(this, replica.with(state -> returning))
+                .run()
+                .thenComposeAsync(isMember -> isMember ? joined(newLog) : retryJoin(newLog, before), thread);
+    }
+
+    private CompletableFuture<Void> joined(CommandLog newLog) {
+        NodeRef ref = member;
+        if (ref != null) {
+            heartbeat.start(ref);
         }
-        member = ref;
-        lost = null;
-        if (kept != null) {
-            kept.leave();
-            kept.moved();
+        // the inboxes get their new marks before the records of their standalone sessions are dropped
+        return standalone
+                .flushLoops()
+                .thenRunAsync(
+                        () -> {
+                            if (kept != null) {
+                                kept.leave();
+                                kept.moved();
+                            }
+                            if (ref != null) {
+                                readiness.await(newLog, ref);
+                            }
+                        },
+                        thread);
+    }
+
+    private CompletableFuture<Void> retryJoin(CommandLog newLog, Membership before) {
+        if (before != Membership.EXPELLED) {
+            moveTo(before);
         }
-        waitsForCluster = false;
-        parts.retained().replicate(parts.nodeId());
-        retainedSync.joined();
-        parts.side().setEverywhere(this::whenAppliedEverywhere);
-        parts.side().setInboxes(inboxes);
-        heartbeat.start(ref);
-        thread.execute(() -> readiness.await(newLog, ref));
+        openGate();
+        thread.schedule(() -> operations.submit(() -> join(newLog)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+        return Operations.DONE;
+    }
+
+    /** A node that has lost its place in the cluster, or is to have one from its start, refuses new clients. */
+    private void openGate() {
+        if (membership == Membership.STANDALONE) {
+            standalone.open();
+        } else {
+            parts.log().open(RefusingLog.INSTANCE, parts.log().node());
+        }
     }
 
     // ---- what this node keeps while it is alone
 
     @Override
     public void with(Consumer<BrokerState> action) {
-        onThread(() -> {
-            if (isAlone()) {
-                exchange.with(action);
-            } else {
+        parts.env().join(operations.submit(() -> {
+            if (membership.isInCluster()) {
                 action.accept(null);
+                return Operations.DONE;
             }
-        });
+            return standalone.with(action);
+        }));
     }
 
     @Override
     public void refill(Filler filler) {
-        onThread(() -> {
-            if (isAlone()) {
-                parts.obligations().hold();
-                exchange.refill(filler);
-                if (waitsForCluster) {
-                    exchange.seal();
-                    refuseMeanwhile();
-                } else {
-                    exchange.reopenAlone();
-                }
+        parts.env().join(operations.submit(() -> {
+            if (membership.isInCluster()) {
+                return Operations.DONE;
             }
-        });
+            parts.obligations().hold();
+            return standalone
+                    .seal()
+                    .thenRunAsync(
+                            () -> {
+                                standalone.refill(filler);
+                                openGate();
+                            },
+                            thread);
+        }));
     }
 
     @Override
@@ -470,63 +530,45 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         return kept == null ? null : kept.awaited();
     }
 
-    private boolean isAlone() {
-        return member == null && lost == null;
-    }
-
-    private void onThread(Runnable action) {
-        CompletableFuture.runAsync(action, thread).join();
-    }
-
-    /** Without a place in the cluster that it had, or that it is to have from its start, this node takes no new clients. */
-    private void refuseMeanwhile() {
-        if (lost != null || waitsForCluster) {
-            parts.log().open(RefusingLog.INSTANCE, parts.log().node());
-        } else if (exchange.isSealed()) {
-            exchange.reopenAlone();
-        }
-    }
-
     /**
      * The node has been started as a member of a cluster that is not there yet: until it is, clients are refused.
      *
      * @param waits false when the plug-in has been stopped, so that the node is to go on alone
      */
     public void waitForCluster(boolean waits) {
-        thread.execute(() -> {
-            boolean waited = waitsForCluster;
-            waitsForCluster = waits && member == null;
-            if (waitsForCluster) {
+        operations.submit(() -> {
+            if (waits && membership == Membership.STANDALONE) {
                 LOG.warn("the cluster is not there yet: clients are refused until it is");
+                moveTo(Membership.WAITING);
+                return standalone.seal().thenRunAsync(this::openGate, thread);
+            }
+            if (!waits && membership == Membership.WAITING) {
+                moveTo(Membership.STANDALONE);
                 parts.log().close();
-                exchange.seal();
-                refuseMeanwhile();
-            } else if (waited && member == null) {
-                parts.log().close();
-                exchange.reopenAlone();
+                openGate();
                 LOG.info("this node takes clients without the cluster");
             }
+            return Operations.DONE;
         });
     }
 
-    private void leave(boolean drain) {
-        NodeRef ref = member;
-        member = null;
-        parts.side().setEverywhere(ClusterSide.Everywhere.HERE);
-        // no session gets copies any more, but what this node has still goes with its clients
-        parts.side().setInboxes(inboxes.leaving());
-        if (ref != null) {
-            exchange.leave(ref, drain);
-            handovers.abandon(Long.MAX_VALUE);
-            retainedSync.forget();
-            LOG.info("node {} goes on without the cluster", parts.nodeId());
-        } else if (lost != null) {
-            exchange.goAlone(lost);
-            former = null;
-            handovers.abandon(Long.MAX_VALUE);
-            lost = null;
+    private CompletableFuture<Void> leave(boolean drain) {
+        if (!membership.isInCluster()) {
+            return Operations.DONE;
         }
-        parts.side().setInboxes(Inboxes.NONE);
+        NodeRef ref = replica.with(state -> {
+            NodeRef before = member;
+            moveTo(Membership.LEAVING);
+            member = null;
+            return before;
+        });
+        parts.side().setEverywhere(ClusterSide.Everywhere.HERE);
+        if (ref != null) {
+            return new LeaveOperation(this).run(ref, drain);
+        }
+        parts.log().close();
+        becomeStandalone(drain ? List.of() : returning);
+        return Operations.DONE;
     }
 
     private void whenAppliedEverywhere(long index, SessionLoop loop, Runnable then) {
@@ -553,17 +595,17 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
 
     /** The others think that this node is dead; its clients keep their connections and are imported again. */
     private void declaredDown(BrokerState before, NodeRef ref) {
-        List<Imports.Session> connected = Imports.of(before, ref, true);
-        former = new FormerPlaces(before);
-        lostAt = parts.routing().current().index();
-        LOG.warn("the cluster has declared this node down; it joins again with {} connected clients", connected.size());
+        moveTo(Membership.EXPELLED);
         member = null;
-        lost = connected;
+        returning = Imports.of(before, ref, true);
+        former = new FormerPlaces(before);
+        LOG.warn("the cluster has declared this node down; it joins again with {} connected clients", returning.size());
         parts.log().close();
-        parts.publishers().keep(settings.nodeDownTimeout());
+        // the current table may know who has got a client, but not what its previous node has not passed on
+        parts.publishers().begin(settings.nodeDownTimeout());
         replica.observeNothing();
         CommandLog current = log;
-        thread.execute(() -> join(current, connected));
+        operations.submit(() -> join(current));
     }
 
     @Override
@@ -572,7 +614,7 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         // a log that begins again with an earlier state knows nothing of what sessions have gone by since
         if (ref != null && now.isUp(ref) && now.appliedIndex() >= before.appliedIndex()) {
             former = new FormerPlaces(before);
-            installReplica(now, ref, List.of(), new MovesWhileJoining(parts.nodeId()));
+            installReplica(now, ref, List.of());
         } else if (ref != null) {
             declaredDown(before, ref);
         }
@@ -588,17 +630,17 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
                                 granted.epoch(),
                                 claim.expirySeconds(),
                                 false,
-                                System.currentTimeMillis()),
+                                parts.env().currentTimeMillis()),
                         ReplyHandler.NONE);
     }
 
     /** Reads the state of now while nothing is applied; any thread. */
     public <T> CompletionStage<T> read(Function<BrokerState, T> reader) {
         CompletableFuture<T> read = new CompletableFuture<>();
-        if (member != null || lost != null) {
+        if (membership.isInCluster() || membership == Membership.LEAVING) {
             thread.execute(() -> read.complete(replica.with(reader)));
         } else {
-            exchange.read(state -> read.complete(reader.apply(state)));
+            standalone.read(state -> read.complete(reader.apply(state)));
         }
         return read;
     }
@@ -616,16 +658,11 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
 
     /** Whether this node has a place in a cluster; any thread. */
     public boolean isMember() {
-        return member != null || lost != null;
-    }
-
-    /** Gives the journal of now what the sessions of this node hold that have copies on others; returns when it has it. */
-    public void keepCopiesHere() {
-        inboxes.keepHereAgain();
+        return membership.isInCluster();
     }
 
     /** The copies of inboxes that this node keeps for others. */
-    public CopyJournal copies() {
+    public ReplicaJournal replicas() {
         return inboxes.kept();
     }
 
@@ -634,8 +671,8 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         return hub;
     }
 
-    CopyFigures copyFigures() {
-        return CopyFigures.of(replica.copies(), member, hub.peers());
+    ReplicaMetrics copyFigures() {
+        return ReplicaMetrics.of(replica.copies(), member, hub.peers());
     }
 
     /** Figures for operators. */
@@ -644,10 +681,10 @@ public final class Cluster implements StateReplica.Watcher, LoneState, AutoClose
         all.put("cluster.member", member == null ? 0L : 1L);
         all.put("cluster.nodes", member == null ? 1L : hub.peers().size() + 1L);
         all.put("cluster.applied", hub.applied());
-        all.put("cluster.sessions.departing", (long)
-                parts.routing().departures().count());
-        all.put("cluster.sessions.arriving", (long) handovers.arriving());
-        CopyFigures copies = copyFigures();
+        // a session leaves a node in one step; the metric remains for those who read it
+        all.put("cluster.sessions.departing", 0L);
+        all.put("cluster.sessions.arriving", (long) inboxes.recovering());
+        ReplicaMetrics copies = copyFigures();
         all.put("cluster.copies.one", copies.one());
         all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : heartbeat.oneCopySeconds());
         all.put("cluster.copies.none", copies.none());

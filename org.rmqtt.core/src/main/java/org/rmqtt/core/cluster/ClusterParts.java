@@ -1,40 +1,49 @@
 package org.rmqtt.core.cluster;
 
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.session.ClusterSide;
+import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 
 /**
  * What a cluster needs of the broker.
  *
- * @param shells makes a session without a connection
+ * @param homes the loop for the session of a client that comes without a connection
  * @param finishClients lets nobody in any more, and waits a moment for the answers to what is under way
  * @param closeClients disconnects all clients
  * @param publishers lets the clients not be read for a while
  */
 public record ClusterParts(
+        Environment env,
         long nodeId,
         List<SessionLoop> loops,
         LogSwitch log,
         Routing routing,
         NodeDelivery nodeDelivery,
         SessionRegistry registry,
-        Function<String, Session> shells,
+        Function<String, LoopContext> homes,
         ObligationRunner obligations,
         RetainedMessages retained,
         ClusterSide side,
         Counters counters,
-        Runnable finishClients,
-        Consumer<ReasonCode> closeClients,
-        PublisherHold publishers) {}
+        Supplier<CompletableFuture<Void>> finishClients,
+        Function<ReasonCode, CompletableFuture<Void>> closeClients,
+        PublisherHold publishers) {
+    /** Makes sessions without a connection. */
+    public Function<String, Session> shells() {
+        return clientId -> new Session(clientId, homes.apply(clientId), 0);
+    }
+}

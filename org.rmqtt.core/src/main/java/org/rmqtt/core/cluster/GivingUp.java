@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
@@ -16,15 +17,17 @@ import org.rmqtt.core.state.CommandReply.Reason;
 public final class GivingUp {
     private final Function<Function<BrokerState, String>, CompletionStage<String>> reader;
     private final StateLog log;
+    private final Environment env;
 
     /** Gives up what is lost in this cluster. */
     public GivingUp(Cluster cluster) {
-        this(cluster::read, cluster.replica);
+        this(cluster.parts.env(), cluster::read, cluster.replica);
     }
 
-    GivingUp(Function<Function<BrokerState, String>, CompletionStage<String>> reader, StateLog log) {
+    GivingUp(Environment env, Function<Function<BrokerState, String>, CompletionStage<String>> reader, StateLog log) {
         this.reader = reader;
         this.log = log;
+        this.env = env;
     }
 
     /**
@@ -36,7 +39,7 @@ public final class GivingUp {
             CompletableFuture<Integer> ended = new CompletableFuture<>();
             if (refusal.isEmpty()) {
                 log.submit(
-                        new Command.GiveUp(List.copyOf(nodes), System.currentTimeMillis()),
+                        new Command.GiveUp(List.copyOf(nodes), env.currentTimeMillis()),
                         reply -> complete(ended, reply));
             } else {
                 ended.completeExceptionally(new IllegalArgumentException(refusal));
@@ -47,8 +50,7 @@ public final class GivingUp {
 
     private static String refusal(BrokerState state, Collection<Long> nodes) {
         if (state.level() < BrokerState.KEEPS_INBOXES) {
-            return "no session has copies on other nodes: they begin with level " + BrokerState.KEEPS_INBOXES
-                    + ", this is level " + state.level();
+            return "this node is in no cluster that replicates sessions";
         }
         List<Long> up =
                 state.nodes().stream().map(NodeRef::id).filter(nodes::contains).toList();

@@ -13,12 +13,16 @@ import org.slf4j.LoggerFactory;
 final class Isolation {
     private static final Logger LOG = LoggerFactory.getLogger(Isolation.class);
 
+    /** The applier waits at most so long for the loops to stop reading. */
+    private static final long HOLD_MILLIS = 5000;
+
     private final Cluster cluster;
     private volatile boolean suspected;
-    private volatile long lastBeatNanos = System.nanoTime();
+    private volatile long lastBeatNanos;
 
     Isolation(Cluster cluster) {
         this.cluster = cluster;
+        this.lastBeatNanos = cluster.parts.env().nanoTime();
     }
 
     /**
@@ -28,19 +32,19 @@ final class Isolation {
      */
     boolean beat(boolean hearsMajority) {
         boolean stoodStill = stoodStill();
-        lastBeatNanos = System.nanoTime();
+        lastBeatNanos = cluster.parts.env().nanoTime();
         suspected |= stoodStill || !hearsMajority;
         return stoodStill;
     }
 
     /** This node is in touch. */
     void begin() {
-        lastBeatNanos = System.nanoTime();
+        lastBeatNanos = cluster.parts.env().nanoTime();
         suspected = false;
     }
 
     private boolean stoodStill() {
-        return System.nanoTime() - lastBeatNanos > limit().toNanos() / 2;
+        return cluster.parts.env().nanoTime() - lastBeatNanos > limit().toNanos() / 2;
     }
 
     private Duration limit() {
@@ -52,11 +56,12 @@ final class Isolation {
         CommandLog log = cluster.log();
         if (cluster.member() != null && log != null && (suspected || stoodStill())) {
             suspected = false;
-            lastBeatNanos = System.nanoTime();
+            lastBeatNanos = cluster.parts.env().nanoTime();
             LOG.info("this node was out of touch; its clients are not read until it knows what it has missed");
             PublisherHold publishers = cluster.parts.publishers();
-            long hold = publishers.begin(limit());
-            log.barrier().whenComplete((reached, failure) -> publishers.endLater(hold));
+            PublisherHold.Hold hold = publishers.begin(limit());
+            cluster.parts.env().await(hold.inEffect(), HOLD_MILLIS);
+            log.barrier().whenComplete((reached, failure) -> publishers.end(hold.number()));
         }
     }
 }

@@ -2,7 +2,7 @@ package org.rmqtt.core.cluster;
 
 import java.util.List;
 import java.util.function.Supplier;
-import org.rmqtt.core.cluster.handover.LeaveBarrier;
+import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.Obligation;
@@ -101,18 +101,13 @@ final class LeaveWatch implements StateObserver {
     }
 
     @Override
-    public void moved(ClientRecord client, NodeRef oldOwner, boolean handover) {
-        followers.moved(client, oldOwner, handover);
+    public void moved(ClientRecord client, NodeRef oldOwner) {
+        followers.moved(client, oldOwner);
     }
 
     @Override
     public void termEnds() {
         followers.termEnds();
-    }
-
-    @Override
-    public void levelReached(int level) {
-        followers.levelReached(level);
     }
 
     @Override

@@ -31,44 +31,45 @@ final class Liveness implements StateObserver {
     /** Until when nodes may be silent that have said so. */
     private final Map<Long, Long> awayUntil = new ConcurrentHashMap<>();
 
-    private volatile long joinedNanos = System.nanoTime();
+    private volatile long joinedNanos;
 
     private record Heard(long nanos, Set<Long> reachable) {}
 
     Liveness(long ownNode, PeerHub hub) {
         this.ownNode = ownNode;
         this.hub = hub;
+        this.joinedNanos = hub.env().nanoTime();
     }
 
     /** Everybody is given one detection time from now on. */
     void restart() {
         heard.clear();
-        joinedNanos = System.nanoTime();
+        joinedNanos = hub.env().nanoTime();
     }
 
     /** A node that has just come up is given one detection time. */
     @Override
     public void nodeUp(NodeRef node) {
-        upSince.put(node.id(), System.nanoTime());
+        upSince.put(node.id(), hub.env().nanoTime());
         awayUntil.remove(node.id());
-        heard.put(node.id(), new Heard(System.nanoTime(), null));
+        heard.put(node.id(), new Heard(hub.env().nanoTime(), null));
     }
 
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat) {
-        heard.put(fromNode, new Heard(System.nanoTime(), new HashSet<>(heartbeat.getReachableList())));
+        heard.put(fromNode, new Heard(hub.env().nanoTime(), new HashSet<>(heartbeat.getReachableList())));
         if (heartbeat.getAwayMillis() > 0) {
             long millis = Math.min(heartbeat.getAwayMillis(), AbsentLog.PATIENCE.toMillis());
-            awayUntil.put(fromNode, System.nanoTime() + millis * 1_000_000);
+            awayUntil.put(fromNode, hub.env().nanoTime() + millis * 1_000_000);
         } else if (awayUntil.containsKey(fromNode)) {
             // other nodes have not said yet that they hear it again
-            upSince.put(fromNode, System.nanoTime());
+            upSince.put(fromNode, hub.env().nanoTime());
             awayUntil.remove(fromNode);
         }
     }
 
     private boolean isExcused(long node) {
         Long until = awayUntil.get(node);
-        return until != null && until - System.nanoTime() > 0;
+        return until != null && until - hub.env().nanoTime() > 0;
     }
 
     /** Tells all nodes that this one is alive. */
@@ -90,7 +91,7 @@ final class Liveness implements StateObserver {
 
     private boolean hears(long node, long timeoutNanos) {
         Heard last = heard.get(node);
-        return System.nanoTime() - (last == null ? joinedNanos : last.nanos()) < timeoutNanos;
+        return hub.env().nanoTime() - (last == null ? joinedNanos : last.nanos()) < timeoutNanos;
     }
 
     /** Whether this node has heard of so many others lately that they are a majority with it. */
@@ -139,8 +140,8 @@ final class Liveness implements StateObserver {
         return (heard + 1) * 2 > status.silentMillis().size() + 1;
     }
 
-    private static boolean isYoung(long sinceNanos, long timeoutNanos) {
-        return System.nanoTime() - sinceNanos < timeoutNanos;
+    private boolean isYoung(long sinceNanos, long timeoutNanos) {
+        return hub.env().nanoTime() - sinceNanos < timeoutNanos;
     }
 
     /** Whether a majority of those that this node can ask, itself included, has not heard of a node. */

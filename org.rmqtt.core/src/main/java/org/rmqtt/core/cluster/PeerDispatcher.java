@@ -1,8 +1,10 @@
 package org.rmqtt.core.cluster;
 
+import java.util.function.Supplier;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.cluster.handover.Handovers;
-import org.rmqtt.core.cluster.handover.InboxMover;
+import org.rmqtt.core.cluster.failover.InboxMover;
+import org.rmqtt.core.cluster.failover.LeaveBarrier;
+import org.rmqtt.core.cluster.failover.RejoinBarrier;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.metrics.Counter;
@@ -15,13 +17,13 @@ import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.RetainedProto;
-import org.rmqtt.wire.SessionPartProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Takes what other nodes tell to those whom it concerns. */
 record PeerDispatcher(
-        Handovers handovers,
+        Supplier<LeaveBarrier> leaving,
+        RejoinBarrier rejoining,
         InboxMover inboxes,
         RetainedSync retained,
         RetainedCopies retainedCopies,
@@ -33,17 +35,12 @@ record PeerDispatcher(
 
     @Override
     public void onBarrier(long fromNode, int lane, BarrierProto barrier, LoopDelivery delivery) {
-        handovers.onBarrier(fromNode, lane, barrier, delivery);
-    }
-
-    @Override
-    public void onMatchedAgain(long index, LoopDelivery delivery) {
-        handovers.onMatchedAgain(index, delivery);
-    }
-
-    @Override
-    public void onSession(long fromNode, SessionPartProto part, LoopDelivery delivery) {
-        handovers.onSession(part, delivery);
+        LeaveBarrier leaveBarrier = leaving.get();
+        if (barrier.getAsks() || barrier.getAnswers()) {
+            rejoining.onBarrier(fromNode, lane, barrier, delivery);
+        } else if (leaveBarrier != null) {
+            leaveBarrier.onBarrier(fromNode, lane, barrier);
+        }
     }
 
     @Override
@@ -67,7 +64,7 @@ record PeerDispatcher(
 
     @Override
     public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
-        inboxes.following().take(follow, index, message, delivery);
+        inboxes.onFollow(follow, index, message, delivery);
     }
 
     @Override

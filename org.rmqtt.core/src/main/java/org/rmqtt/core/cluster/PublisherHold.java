@@ -2,86 +2,49 @@ package org.rmqtt.core.cluster;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.rmqtt.core.env.Environment;
 
-/** Lets the clients of this node not be read for a while; one hold takes the place of another. Thread-safe. */
+/** Stops reading from the clients of this node for a while; a new hold replaces the previous one. Thread-safe; nothing blocks. */
 public final class PublisherHold {
-    private static final Logger LOG = LoggerFactory.getLogger(PublisherHold.class);
-
-    private final Consumer<Boolean> holdClients;
-
+    private final Environment env;
+    private final Function<BooleanSupplier, CompletableFuture<Void>> tellLoops;
     private final AtomicLong last = new AtomicLong();
 
-    /** The hold that there is, or 0. */
+    /** The current hold, or 0. */
     private final AtomicLong current = new AtomicLong();
 
-    private final Object telling = new Object();
+    /** A hold; {@code inEffect} completes when no loop reads any more. */
+    record Hold(long number, CompletableFuture<Void> inEffect) {}
 
     /**
-     * A hold that has not begun.
+     * No hold has begun.
      *
-     * @param holdClients stops reading all clients, or goes on; returns when that is done
+     * @param tellLoops makes each loop ask whether its clients are held; completes when all have done so
      */
-    public PublisherHold(Consumer<Boolean> holdClients) {
-        this.holdClients = holdClients;
+    public PublisherHold(Environment env, Function<BooleanSupplier, CompletableFuture<Void>> tellLoops) {
+        this.env = env;
+        this.tellLoops = tellLoops;
     }
 
-    /**
-     * Begins a hold; waits until every loop knows. Not on a loop, and not under a lock that a loop may want.
-     *
-     * @param limit for how long at most
-     * @return its number
-     */
-    long begin(Duration limit) {
+    /** Begins a hold that lasts at most so long. */
+    Hold begin(Duration limit) {
         long hold = last.incrementAndGet();
         current.set(hold);
-        after(limit).execute(() -> end(hold));
-        tell();
-        return hold;
+        env.schedule(() -> end(hold), limit.toMillis());
+        return new Hold(hold, tell());
     }
 
-    /** Lets a hold that there may be go on for so long; any thread. */
-    void keep(Duration limit) {
-        long hold = last.incrementAndGet();
-        if (current.getAndUpdate(before -> before == 0 ? 0 : hold) != 0) {
-            after(limit).execute(() -> end(hold));
-        }
-    }
-
-    /** Ends a hold unless another one has taken its place; not on a loop. */
+    /** Ends a hold unless another one has replaced it. */
     void end(long hold) {
         if (current.compareAndSet(hold, 0)) {
-            try {
-                tell();
-            } catch (RejectedExecutionException e) {
-                LOG.debug("the broker has stopped: {}", e.getMessage());
-            }
+            tell();
         }
     }
 
-    /** Whoever comes last says how it is now: no loop wants this lock. */
-    private void tell() {
-        synchronized (telling) {
-            holdClients.accept(current.get() != 0);
-        }
-    }
-
-    /** As {@link #end}, on another thread. */
-    void endLater(long hold) {
-        after(Duration.ZERO).execute(() -> end(hold));
-    }
-
-    private static Executor after(Duration delay) {
-        return CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, task -> {
-            Thread thread = new Thread(task, "rmqtt-cluster-hold");
-            thread.setDaemon(true);
-            thread.start();
-        });
+    private CompletableFuture<Void> tell() {
+        return tellLoops.apply(() -> current.get() != 0);
     }
 }

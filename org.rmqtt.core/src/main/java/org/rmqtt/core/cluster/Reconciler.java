@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
@@ -20,13 +21,15 @@ import org.rmqtt.core.state.Command.NodeRef;
 final class Reconciler {
     private static final int LOOKS = 3;
 
+    private final Environment env;
     private final SessionRegistry registry;
     private final LogSwitch log;
     private long seenLost;
     private int looks;
     private Map<String, Long> suspects = new HashMap<>();
 
-    Reconciler(SessionRegistry registry, LogSwitch log) {
+    Reconciler(Environment env, SessionRegistry registry, LogSwitch log) {
+        this.env = env;
         this.registry = registry;
         this.log = log;
     }
@@ -55,7 +58,7 @@ final class Reconciler {
     private void check(ClientRecord client, Session session, Map<String, Long> found, List<Command> owed) {
         long epoch = client.epoch();
         if (suspects.getOrDefault(client.clientId(), -1L) == epoch
-                && (session == null || !session.transfer().isAwaited())) {
+                && (session == null || !session.residence().isRecovering())) {
             Session.Leaving leaving = session == null ? null : session.leaving();
             owed.add(new Command.Disconnected(
                     log.node(),
@@ -63,7 +66,7 @@ final class Reconciler {
                     epoch,
                     leaving == null ? client.expirySeconds() : leaving.expirySeconds(),
                     leaving == null || leaving.sendWill(),
-                    System.currentTimeMillis()));
+                    env.currentTimeMillis()));
         }
         found.put(client.clientId(), epoch);
     }

@@ -54,10 +54,11 @@ final class RetainedSync {
         boolean equal;
         int differences;
         boolean sending;
-        long lastSentNanos = System.nanoTime() - REST_NANOS;
+        long lastSentNanos;
 
         /** Begins with what another node says first. */
-        Comparison(boolean wasSettled) {
+        Comparison(boolean wasSettled, long nowNanos) {
+            this.lastSentNanos = nowNanos - REST_NANOS;
             this.wasSettled = wasSettled;
         }
     }
@@ -72,7 +73,7 @@ final class RetainedSync {
 
     /** This node has a place in the cluster. What others may have removed so long ago that nobody knows is discarded. */
     void joined() {
-        long since = outage.ended(System.currentTimeMillis());
+        long since = outage.ended(hub.env().currentTimeMillis());
         if (since != 0 && !hub.peers().isEmpty()) {
             LOG.warn(
                     "this node was away for longer than removals are remembered: {} retained messages from before are"
@@ -120,12 +121,13 @@ final class RetainedSync {
      * @param isSettled what it says of {@link #settle}
      */
     synchronized void compare(long node, long digest, boolean isSettled) {
-        outage.heard(System.currentTimeMillis());
-        Comparison comparison = comparisons.computeIfAbsent(node, id -> new Comparison(isSettled));
+        outage.heard(hub.env().currentTimeMillis());
+        Comparison comparison =
+                comparisons.computeIfAbsent(node, id -> new Comparison(isSettled, nanos.getAsLong() - 1));
         comparison.isSettled = isSettled;
         comparison.equal = digest == retained.digest();
         comparison.differences = comparison.equal ? 0 : comparison.differences + 1;
-        long now = System.nanoTime();
+        long now = nanos.getAsLong();
         if (comparison.differences >= 2 && !comparison.sending && now - comparison.lastSentNanos > REST_NANOS) {
             comparison.sending = true;
             comparison.lastSentNanos = now;
@@ -137,7 +139,7 @@ final class RetainedSync {
     private void send(long node, Comparison comparison, Iterator<Copy> copies) {
         for (int i = 0; i < BATCH && copies.hasNext() && !hub.lanes(loop).isCongested(); i++) {
             RetainedProto proto = RetainedCopies.encode(copies.next());
-            hub.lanes(loop).send(node, ItemProto.newBuilder().setRetained(proto).build(), null, null);
+            hub.lanes(loop).send(node, ItemProto.newBuilder().setRetained(proto).build());
         }
         if (copies.hasNext() && hub.peer(node) != null) {
             loop.schedule(() -> send(node, comparison, copies), PAUSE_MILLIS, TimeUnit.MILLISECONDS);

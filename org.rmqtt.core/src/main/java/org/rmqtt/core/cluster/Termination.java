@@ -53,16 +53,21 @@ public final class Termination {
     }
 
     private void submit(String clientId, long epoch, int tries, CompletableFuture<Boolean> ended) {
-        log.submit(new Command.Terminated(log.node(), clientId, epoch, System.currentTimeMillis()), reply -> {
-            Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
-            if (refusal == Reason.STALE_EPOCH) {
-                find(clientId, tries - 1, ended);
-            } else if (refusal == Reason.BUSY || refusal == Reason.UNAVAILABLE) {
-                ended.completeExceptionally(new IllegalStateException(
-                        refusal == Reason.BUSY ? "too many commands wait" : "the log of commands has no leader"));
-            } else {
-                ended.complete(reply instanceof CommandReply.Accepted);
-            }
-        });
+        log.submit(
+                new Command.Terminated(
+                        log.node(), clientId, epoch, cluster.parts.env().currentTimeMillis()),
+                reply -> {
+                    Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
+                    if (refusal == Reason.STALE_EPOCH) {
+                        find(clientId, tries - 1, ended);
+                    } else if (refusal == Reason.BUSY || refusal == Reason.UNAVAILABLE) {
+                        ended.completeExceptionally(new IllegalStateException(
+                                refusal == Reason.BUSY
+                                        ? "too many commands wait"
+                                        : "the log of commands has no leader"));
+                    } else {
+                        ended.complete(reply instanceof CommandReply.Accepted);
+                    }
+                });
     }
 }

@@ -78,10 +78,10 @@ public final class Views {
                 state.appliedIndex(),
                 state.digest(),
                 state.level(),
-                figures(status, CopyFigures.of(state), oneCopySeconds));
+                figures(status, ReplicaMetrics.of(state), oneCopySeconds));
     }
 
-    private static Map<String, Long> figures(LogStatus status, CopyFigures copies, long oneCopySeconds) {
+    private static Map<String, Long> figures(LogStatus status, ReplicaMetrics copies, long oneCopySeconds) {
         Map<String, Long> figures = new LinkedHashMap<>(status.figures());
         if (copies.one() > 0) {
             figures.put("sessions_with_one_copy", copies.one());

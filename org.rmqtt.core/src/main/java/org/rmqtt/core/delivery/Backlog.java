@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.env.Environment;
 
 /** Whoever keeps messages for clients that subscribe later; mostly nobody. Its faults harm nobody else. Any thread. */
 public final class Backlog {
@@ -17,6 +18,11 @@ public final class Backlog {
     private record Keeper(MessageStore store, Consumer<Throwable> onFailure) {}
 
     private volatile Keeper keeper;
+    private final Environment env;
+
+    Backlog(Environment env) {
+        this.env = env;
+    }
 
     /** Tells somebody from now on, or nobody if the store is null. */
     public void use(MessageStore store, Consumer<Throwable> onFailure) {
@@ -71,12 +77,12 @@ public final class Backlog {
         } catch (RuntimeException | LinkageError e) {
             answer = CompletableFuture.failedFuture(e);
         }
-        return answer.exceptionally(failure -> {
+        CompletableFuture<List<Message>> found = answer.exceptionally(failure -> {
                     current.onFailure().accept(failure);
                     return List.of();
                 })
                 .toCompletableFuture()
-                .copy()
-                .completeOnTimeout(List.of(), PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .copy();
+        return env.withTimeout(found, List.of(), TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS));
     }
 }

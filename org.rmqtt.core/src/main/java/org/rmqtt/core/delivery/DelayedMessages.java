@@ -11,6 +11,7 @@ import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -28,6 +29,7 @@ public final class DelayedMessages {
     /** A place in the row and the timer. */
     private static final int PLACE = 200;
 
+    private final Environment env;
     private final MemoryBudget budget;
     private final SessionLoop loop;
     private final Publisher publisher;
@@ -69,17 +71,14 @@ public final class DelayedMessages {
     /** Takes each message that is due and has not expired, on the loop. */
     @FunctionalInterface
     public interface Publisher {
-        /**
-         * Routes a message.
-         *
-         * @param dropRecord to be called on the loop if records of sessions take the place of its own in one write
-         * @param whenAccepted to be called there when whoever is to have the message has it
-         */
-        void publish(Message message, Runnable dropRecord, Runnable whenAccepted);
+        /** Routes a message, and calls back on the loop when every receiver has accepted it. */
+        void publish(Message message, Runnable whenAccepted);
     }
 
     /** Messages wait on the given loop, take from a budget, and leave by a passage. */
-    public DelayedMessages(SessionLoop loop, Publisher publisher, MemoryBudget budget, Passage passage) {
+    public DelayedMessages(
+            Environment env, SessionLoop loop, Publisher publisher, MemoryBudget budget, Passage passage) {
+        this.env = env;
         this.passage = passage;
         this.budget = budget;
         this.loop = loop;
@@ -106,8 +105,8 @@ public final class DelayedMessages {
     public CompletionStage<List<DelayedView>> views() {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    long nanos = System.nanoTime();
-                    long millis = System.currentTimeMillis();
+                    long nanos = env.nanoTime();
+                    long millis = env.currentTimeMillis();
                     return waiting.stream()
                             .map(each -> new DelayedView(
                                     DirectTopics.shown(each.message),
@@ -138,7 +137,7 @@ public final class DelayedMessages {
         Runnable keep = () -> {
             long number = current == null
                     ? 0
-                    : current.append(new DelayedRecord(message, System.currentTimeMillis() + delayMillis));
+                    : current.append(new DelayedRecord(message, env.currentTimeMillis() + delayMillis));
             if (withIt != null) {
                 withIt.run();
             }
@@ -153,7 +152,7 @@ public final class DelayedMessages {
     }
 
     private void await(Message message, long delayMillis, Journal keptIn, long number) {
-        long due = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
+        long due = env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
         loop.execute(() -> {
             Waiting added = new Waiting(message, due, keptIn, number);
             added.order = order++;
@@ -174,8 +173,8 @@ public final class DelayedMessages {
         loop.execute(() -> {
             for (Waiting each : waiting) {
                 if (newJournal != null && each.journal != newJournal) {
-                    long left = TimeUnit.NANOSECONDS.toMillis(each.dueNanos - System.nanoTime());
-                    each.number = newJournal.append(new DelayedRecord(each.message, System.currentTimeMillis() + left));
+                    long left = TimeUnit.NANOSECONDS.toMillis(each.dueNanos - env.nanoTime());
+                    each.number = newJournal.append(new DelayedRecord(each.message, env.currentTimeMillis() + left));
                 }
                 each.journal = newJournal;
             }
@@ -187,11 +186,11 @@ public final class DelayedMessages {
     public void addAgain(Message message, long dueMillis, long number) {
         count.incrementAndGet();
         budget.add(Holder.DELAYED, PLACE + Weight.of(message));
-        await(message, Math.max(0, dueMillis - System.currentTimeMillis()), journal, number);
+        await(message, Math.max(0, dueMillis - env.currentTimeMillis()), journal, number);
     }
 
     private void release() {
-        long now = System.nanoTime();
+        long now = env.nanoTime();
         while (!waiting.isEmpty() && waiting.peek().dueNanos - now <= 0) {
             if (!passage.enter(() -> loop.execute(this::release))) {
                 return;
@@ -200,8 +199,8 @@ public final class DelayedMessages {
             Message message = due.message;
             count.decrementAndGet();
             budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
-            if (!message.isExpired(System.currentTimeMillis())) {
-                publisher.publish(message, () -> drop(due), () -> forget(due));
+            if (!message.isExpired(env.currentTimeMillis())) {
+                publisher.publish(message, () -> forget(due));
             } else {
                 forget(due);
             }

@@ -29,28 +29,13 @@ public interface Forwarder {
         }
 
         @Override
-        public void begins(Message message) {
-            // as above
-        }
-
-        @Override
-        public void offer(Message message, long[] nodeIds, long index, Ticket ticket) {
+        public void forwardAgain(Message message, long nodeId, long index, Ticket ticket) {
             // as above
         }
 
         @Override
         public void settled(Share share) {
             // as above
-        }
-
-        @Override
-        public boolean hasTaken(Message message) {
-            return false;
-        }
-
-        @Override
-        public boolean isFirst(Message message, String sharedFilter) {
-            return true;
         }
 
         @Override
@@ -90,20 +75,11 @@ public interface Forwarder {
     /** A session of this loop is done with a message that another node keeps for its shared group. */
     void settled(Share share);
 
-    /** Whether another node has brought this very message before: a will that it did not live to report, or a repeat of QoS 2. */
-    boolean hasTaken(Message message);
-
-    /** False for a will that a shared group has had from this node before. */
-    boolean isFirst(Message message, String sharedFilter);
-
     /** Gives every other node its copy of a message with RETAIN, or the news of its removal. */
     void retain(Message message, long index, Ticket ticket);
 
-    /** A QoS 2 message of a publisher of this loop is about to be routed; he may bring it again to another node. */
-    void begins(Message message);
-
-    /** Offers a message to everybody here and at some other nodes who may have had it and knows. */
-    void offer(Message message, long[] nodeIds, long index, Ticket ticket);
+    /** As {@link #forward}, for a QoS 2 message that the node may have received before. */
+    void forwardAgain(Message message, long nodeId, long index, Ticket ticket);
 
     /**
      * Does what has to come before messages that are routed by the table of now: what a dead node has not acknowledged goes

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Function;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
@@ -14,12 +13,12 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.journal.KeptMessage;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.routing.Departures;
 import org.rmqtt.core.routing.FilterRoutes;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
@@ -41,7 +40,7 @@ public final class LoopDelivery {
     private final RouteLookup lookup;
     private final SharedDelivery shared;
     private final LoopMemory memory;
-    private final Keeping keeping;
+    private final PersistenceTracker persistence;
     private final Backlog backlog;
     private final Outbox[] outboxes;
     private final Queue<Outbox.Batch> inbox = new ConcurrentLinkedQueue<>();
@@ -49,7 +48,7 @@ public final class LoopDelivery {
     private final List<LocalClient> gathered = new ArrayList<>();
     private long turn;
     // a row of 2^64 numbers has room for a random place for each loop of each process
-    private long number = ThreadLocalRandom.current().nextLong();
+    private long number;
 
     /** Of the message that is being routed; null until somebody is to be waited for. */
     private Ticket ticket;
@@ -66,7 +65,8 @@ public final class LoopDelivery {
             NodeJournal journal,
             Backlog backlog) {
         this.backlog = backlog;
-        this.keeping = new Keeping(this, new LoopJournal(journal, loop, this::after));
+        this.number = journal.env().randomLong();
+        this.persistence = new PersistenceTracker(this, new LoopJournal(journal, loop, this::after));
         this.memory = new LoopMemory(budget);
         this.loop = loop;
         this.routing = routing;
@@ -92,8 +92,8 @@ public final class LoopDelivery {
     }
 
     /** What sessions of this loop keep over a restart. */
-    public Keeping keeping() {
-        return keeping;
+    public PersistenceTracker persistence() {
+        return persistence;
     }
 
     /** Whoever keeps messages for clients that subscribe later. */
@@ -122,7 +122,15 @@ public final class LoopDelivery {
      * other one of this node is going to get it, in the order of the calls; for other nodes see {@link Routed#ticket}.
      */
     public Routed route(Message published) {
-        Message message = published.number() == 0 ? published.withNumber(nextNumber()) : published;
+        return route(published.number() == 0 ? published.withNumber(nextNumber()) : published, false);
+    }
+
+    /** Routes a QoS 2 message that may have been routed before, with the same number: each session's duplicate filter decides. */
+    public Routed routeAgain(Message message) {
+        return route(message, true);
+    }
+
+    private Routed route(Message message, boolean isRepeat) {
         openInbox();
         shared.takePicked();
         RouteLookup found = begin(message);
@@ -132,19 +140,18 @@ public final class LoopDelivery {
         long loops = found.loops();
         int forwards = found.nodeCount();
         boolean any = loops != 0 || forwards > 0;
-        boolean mayBeKept =
-                message.qos() != QoS.AT_MOST_ONCE && keeping.journal().node().isShared();
+        boolean mayBeKept = message.qos() != QoS.AT_MOST_ONCE
+                && persistence.journal().node().isReplicated();
         for (int i = 0; i < forwards; i++) {
             // who has left that node since the look is not found there any more, and is followed all the same
             boolean isKept = mayBeKept && matched.isPersistentAt(found.node(i));
-            forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
+            if (isRepeat) {
+                forwarder.forwardAgain(message, found.node(i), routedAt, waited(message));
+            } else {
+                forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
+            }
         }
-        if (forwarder.hasTaken(message)) {
-            // the other node may have had sessions that are here now, and could not keep it for them
-            deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, routedAt);
-        } else {
-            deliverLocally(message, matched, loops, routedAt);
-        }
+        deliverLocally(message, matched, loops, routedAt);
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
                 any |= shared.route(message, routes);
@@ -153,10 +160,10 @@ public final class LoopDelivery {
         shared.follow(List.of());
         if (mayBeKept && haveMoved(lookedAt)) {
             // a session may have gone between the look and the delivery: it is looked for once more
-            keeping.track(message);
+            persistence.track(message);
         }
-        keeping.end();
-        if (backlog.isOn() && !DirectTopics.is(message.topic())) {
+        persistence.end();
+        if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic())) {
             backlog.routed(message, RoutingTable.moment(matched.version, routedAt));
         }
         return Routed.Outcome.of(any, openTicket(), shared.takePicked());
@@ -167,38 +174,17 @@ public final class LoopDelivery {
         do {
             lookup.look(message.topic());
         } while (forwarder.catchUp());
-        ticket = keeping.begin(message, lookup.index());
+        ticket = null;
+        persistence.begin(message, lookup.index());
         if (message.retain()) {
             forwarder.retain(message, lookup.index(), waited(message));
         }
         return lookup;
     }
 
-    /**
-     * Offers a message again that somebody may have had from another node: who keeps messages knows which, and takes it only once.
-     *
-     * @param picked the members of shared groups that were to have it, as far as that is known
-     * @return open until everybody has it; null if that is so
-     */
-    public Ticket offer(Message message, List<SharedPick> picked) {
-        openInbox();
-        RouteLookup found = begin(message);
-        Match matched = found.match();
-        long routedAt = found.index();
-        keeping.track(message);
-        forwarder.offer(message, found.copyOfNodes(), routedAt, waited(message));
-        for (FilterRoutes routes : matched.routes) {
-            if (routes.groups().length > 0) {
-                shared.offer(message, routes, picked);
-            }
-        }
-        keeping.end();
-        return openTicket();
-    }
-
-    /** Chooses the members of shared groups that are to get a QoS 2 message, before it is routed; none without a cluster. */
+    /** Chooses the members of shared groups that are to get a QoS 2 message, before it is routed. */
     public List<SharedPick> choose(Message message) {
-        return keeping.journal().node().isShared() ? shared.choose(message) : List.of();
+        return shared.choose(message);
     }
 
     /** The next message that is routed goes to the members that were {@linkplain #choose chosen}, unless they have gone. */
@@ -234,14 +220,12 @@ public final class LoopDelivery {
      */
     public long deliver(Message message, long routedAt, Runnable more, Runnable done) {
         openInbox();
-        keeping.begin(message, more, done);
+        persistence.begin(message, more, done);
         RouteLookup found = lookup.look(message.topic());
         long wanted = found.loops();
-        if (routing.departures().concern(routedAt)) {
-            wanted |= routing.departures().loopMask(message.topic(), routedAt);
-        }
+
         deliverLocally(message, found.match(), wanted, routedAt);
-        keeping.end();
+        persistence.end();
         return others(wanted);
     }
 
@@ -277,7 +261,8 @@ public final class LoopDelivery {
         if (home == loop) {
             subscription.client().deliverShared(message, subscription, subscription.share());
         } else {
-            outboxes[home.index()].add(message, subscription, Long.MAX_VALUE, keeping.forLoop(home.index(), message));
+            outboxes[home.index()].add(
+                    message, subscription, Long.MAX_VALUE, persistence.forLoop(home.index(), message));
         }
     }
 
@@ -297,7 +282,7 @@ public final class LoopDelivery {
         if (other == loop) {
             action.run();
         } else {
-            outboxes[other.index()].add(message, action, Long.MAX_VALUE, keeping.forLoop(other.index(), message));
+            outboxes[other.index()].add(message, action, Long.MAX_VALUE, persistence.forLoop(other.index(), message));
         }
     }
 
@@ -352,7 +337,7 @@ public final class LoopDelivery {
         }
         for (long rest = wanted & ~own; rest != 0; rest &= rest - 1) {
             int target = Long.numberOfTrailingZeros(rest);
-            outboxes[target].add(message, matched, routedAt, keeping.forLoop(target, message));
+            outboxes[target].add(message, matched, routedAt, persistence.forLoop(target, message));
         }
     }
 
@@ -369,7 +354,7 @@ public final class LoopDelivery {
     public void openInbox() {
         assert loop.isInside();
         // not amid another message, whose publisher would wait for the wrong sessions
-        Outbox.Batch first = keeping.isDelivering() ? null : inbox.poll();
+        Outbox.Batch first = persistence.isDelivering() ? null : inbox.poll();
         if (first != null) {
             for (Outbox.Batch batch = first; batch != null; batch = inbox.poll()) {
                 batch.open();
@@ -386,11 +371,6 @@ public final class LoopDelivery {
 
     Forwarder forwarder() {
         return forwarder;
-    }
-
-    /** A QoS 2 message of a publisher of this loop is about to be routed; he may bring it again to another node. */
-    public void begins(Message message) {
-        forwarder.begins(message);
     }
 
     /** The shared groups, as this loop serves them. */
@@ -414,8 +394,8 @@ public final class LoopDelivery {
         return forwarder.isCongested();
     }
 
-    void accept(Message message, Object destination, long routedAt, KeptMessage kept) {
-        keeping.begin(message, kept);
+    void accept(Message message, Object destination, long routedAt, PendingMessage kept) {
+        persistence.begin(message, kept);
         if (destination instanceof Match matched) {
             deliver(message, matched, routedAt);
         } else if (destination instanceof LocalSubscription subscription) {
@@ -423,7 +403,7 @@ public final class LoopDelivery {
         } else {
             ((Runnable) destination).run();
         }
-        keeping.end();
+        persistence.end();
     }
 
     private void deliver(Message message, Match matched, long routedAt) {
@@ -445,10 +425,7 @@ public final class LoopDelivery {
             gathered.clear();
         }
         frames.close();
-        Departures departures = routing.departures();
-        if (sameTable && departures.concern(routedAt)) {
-            departures.deliverOn(own, turn, message, routedAt);
-        }
+
         if (message.retain()) {
             order.delivered(message);
         }
@@ -464,43 +441,8 @@ public final class LoopDelivery {
         }
     }
 
-    // ---- messages of a node that died
-
-    /**
-     * Delivers a message that a node which died has not acknowledged to the clients of this node that were to have it there.
-     *
-     * @param goneAt the index at which that node was declared down
-     * @param routedAt the routing index of the message
-     * @return a bit for each other loop that gets it
-     */
-    public long deliverOwed(Message message, long goneAt, long routedAt) {
-        openInbox();
-        RouteLookup found = lookup.look(message.topic());
-        Match matched = found.match();
-        long wanted = found.loops() | routing.departures().owedMask(message.topic(), goneAt, routedAt);
-        for (long rest = wanted; rest != 0; rest &= rest - 1) {
-            int target = Long.numberOfTrailingZeros(rest);
-            if (target == loop.index()) {
-                deliverOwed(message, matched, goneAt, routedAt);
-            } else {
-                LoopDelivery other = outboxes[target].target();
-                outboxes[target].add(
-                        message,
-                        (Runnable) () -> other.deliverOwed(message, matched, goneAt, routedAt),
-                        routedAt,
-                        keeping.forLoop(target, message));
-            }
-        }
-        return others(wanted);
-    }
-
-    private void deliverOwed(Message message, Match matched, long goneAt, long routedAt) {
-        turn++;
-        for (FilterRoutes routes : matched.routes) {
-            routes.local().gatherOwedOn(loop.index(), turn, message, gathered, goneAt, routedAt);
-        }
-        gathered.forEach(client -> client.deliverOwed(message));
-        gathered.clear();
-        routing.departures().deliverOwedOn(loop.index(), turn, message, goneAt, routedAt);
+    /** The environment of the node. */
+    public Environment env() {
+        return persistence.journal().node().env();
     }
 }

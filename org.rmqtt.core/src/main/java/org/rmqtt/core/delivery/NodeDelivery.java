@@ -3,6 +3,7 @@ package org.rmqtt.core.delivery;
 import java.util.List;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.routing.Routing;
@@ -11,18 +12,15 @@ import org.rmqtt.core.routing.SharedGroup;
 /** The routers of all loops. */
 public final class NodeDelivery implements SharedPicker {
     private final LoopDelivery[] all;
-    private final NodeJournal journal = new NodeJournal();
-    private final Backlog backlog = new Backlog();
-    private volatile SharedPicker picker =
-            new SharedStrategy(SharedStrategy.Kind.ROUND_ROBIN, SharedStrategy.STICKY_CACHE_DEFAULT);
-
-    /** One router for each loop, with the usual share of the heap for messages. */
-    public NodeDelivery(List<SessionLoop> loops, Routing routing) {
-        this(loops, routing, MemoryBudget.ofHeap());
-    }
+    private final NodeJournal journal;
+    private final Backlog backlog;
+    private volatile SharedPicker picker;
 
     /** One router for each loop, and a budget for the messages that it holds. */
-    public NodeDelivery(List<SessionLoop> loops, Routing routing, MemoryBudget budget) {
+    public NodeDelivery(Environment env, List<SessionLoop> loops, Routing routing, MemoryBudget budget) {
+        journal = new NodeJournal(env);
+        backlog = new Backlog(env);
+        picker = new SharedStrategy(env, SharedStrategy.Kind.ROUND_ROBIN, SharedStrategy.STICKY_CACHE_DEFAULT);
         all = new LoopDelivery[loops.size()];
         for (SessionLoop loop : loops) {
             all[loop.index()] = new LoopDelivery(loop, all.length, routing, this, budget, journal, backlog);

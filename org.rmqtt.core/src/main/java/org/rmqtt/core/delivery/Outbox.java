@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.journal.KeptMessage;
+import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.Holder;
 
 /**
@@ -30,7 +30,7 @@ final class Outbox {
     private long[] indexes = new long[FIRST_SIZE];
 
     /** Made for the first message that sessions of the target keep over a restart. */
-    private KeptMessage[] kept;
+    private PendingMessage[] kept;
 
     private int size;
     private long bytes;
@@ -46,7 +46,7 @@ final class Outbox {
      *
      * @param itsKept told when the message is with the target's sessions; null if none of them keeps messages
      */
-    void add(Message message, Object destination, long index, KeptMessage itsKept) {
+    void add(Message message, Object destination, long index, PendingMessage itsKept) {
         if (size == 0) {
             source.loop().execute(this::handOver);
         } else if (size == messages.length) {
@@ -56,7 +56,7 @@ final class Outbox {
             kept = kept == null ? null : Arrays.copyOf(kept, size * 2);
         }
         if (itsKept != null) {
-            kept = kept == null ? new KeptMessage[messages.length] : kept;
+            kept = kept == null ? new PendingMessage[messages.length] : kept;
             kept[size] = itsKept;
         }
         messages[size] = message;
@@ -96,7 +96,7 @@ final class Outbox {
             Message[] messages,
             Object[] destinations,
             long[] indexes,
-            KeptMessage[] kept,
+            PendingMessage[] kept,
             int size,
             long bytes) {
         void open() {

@@ -88,8 +88,4 @@ final class RouteLookup {
     long node(int i) {
         return nodes[i];
     }
-
-    long[] copyOfNodes() {
-        return Arrays.copyOf(nodes, nodeCount);
-    }
 }

@@ -13,7 +13,7 @@ public sealed interface Routed permits Routed.Outcome, Ticket {
     /** Open until every node and every session that keeps the message has it; null if nobody is waited for. */
     Ticket ticket();
 
-    /** The members of shared groups that are to have a QoS 2 message; none without a cluster. */
+    /** The members of shared groups that are to have a QoS 2 message. */
     default List<SharedPick> picked() {
         return List.of();
     }

@@ -1,7 +1,6 @@
 package org.rmqtt.core.delivery;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
@@ -60,27 +59,9 @@ public final class SharedDelivery {
     }
 
     private void note(Message message, SharedGroup.Member member) {
-        if (message.qos() == QoS.EXACTLY_ONCE
-                && delivery.keeping().journal().node().isShared()) {
+        if (message.qos() == QoS.EXACTLY_ONCE) {
             picked = picked == null ? new ArrayList<>(1) : picked;
             picked.add(pickOf(member));
-        }
-    }
-
-    /**
-     * Offers a message again to the shared groups of one filter: to the members that were to have it, if that is known.
-     *
-     * @param before those members
-     */
-    void offer(Message message, FilterRoutes routes, List<SharedPick> before) {
-        for (SharedGroup group : routes.groups()) {
-            SharedGroup.Member member = among(before, group);
-            if (mayAsk(member)) {
-                delivery.forwarder().give(message, member, delivery.indexNow(), delivery.waited(message));
-            } else if (member != null || before.stream().noneMatch(pick -> isOf(group, pick))) {
-                route(message, group);
-            }
-            // else the session has ended, and its node has given what it had to others
         }
     }
 
@@ -93,11 +74,6 @@ public final class SharedDelivery {
             }
         }
         return null;
-    }
-
-    private static boolean isOf(SharedGroup group, SharedPick pick) {
-        return Arrays.stream(group.members())
-                .anyMatch(member -> member.filter().text().equals(pick.filter()));
     }
 
     /** Gives a message to the shared groups of one filter; whether any of them has a member. */
@@ -118,9 +94,9 @@ public final class SharedDelivery {
         note(message, member);
         if (member.local() == null) {
             forward(message, member, delivery.waited(message), 0);
-        } else if (delivery.forwarder().isFirst(message, member.filter().text())) {
+        } else {
             if (isKept(message, member)) {
-                delivery.keeping().track(message, pickOf(member));
+                delivery.persistence().track(message, pickOf(member));
             }
             delivery.deliver(message, member.local());
         }
@@ -218,9 +194,7 @@ public final class SharedDelivery {
 
     private boolean pickAgain(Message message, SharedGroup group, Ticket waiting, int hops) {
         SharedGroup.Member member = pick(message, group);
-        if (member != null
-                && (member.local() == null
-                        || delivery.forwarder().isFirst(message, member.filter().text()))) {
+        if (member != null) {
             hand(message, member, waiting, hops);
         }
         return member != null;
@@ -240,7 +214,15 @@ public final class SharedDelivery {
         if (member == null) {
             return false;
         }
-        hand(message, member, null, 0);
+        // the member may have had many later messages of the publisher, and its duplicate filter would take this for an
+        // old one
+        hand(
+                message.qos() == QoS.EXACTLY_ONCE
+                        ? message.withNumber(MessageNumbers.inOwnRow(message.number()))
+                        : message,
+                member,
+                null,
+                0);
         return true;
     }
 }

@@ -3,9 +3,9 @@ package org.rmqtt.core.delivery;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.routing.SharedGroup.Member;
 
@@ -49,6 +49,7 @@ public final class SharedStrategy implements SharedPicker {
         }
     }
 
+    private final Environment env;
     private final Kind kind;
     private final int stickyCacheSize;
     private final AtomicInteger counter = new AtomicInteger();
@@ -62,7 +63,8 @@ public final class SharedStrategy implements SharedPicker {
      *
      * @param stickyCacheSize how many pairs {@link Kind#STICKY} remembers; when full, all are forgotten
      */
-    public SharedStrategy(Kind kind, int stickyCacheSize) {
+    public SharedStrategy(Environment env, Kind kind, int stickyCacheSize) {
+        this.env = env;
         this.kind = kind;
         this.stickyCacheSize = stickyCacheSize;
     }
@@ -74,7 +76,7 @@ public final class SharedStrategy implements SharedPicker {
             return null;
         }
         return switch (kind) {
-            case RANDOM -> from(members, ThreadLocalRandom.current().nextInt(members.length));
+            case RANDOM -> from(members, env.randomInt(members.length));
             case ROUND_ROBIN -> from(members, counter.getAndIncrement());
             case ROUND_ROBIN_PER_GROUP -> from(members, groupCounter(group).getAndIncrement());
             case STICKY -> sticky(message, group, members);

@@ -40,9 +40,15 @@ public final class Ticket implements Routed {
         return open == 0;
     }
 
-    /** Sets what to do when nobody is left; only before that. */
+    /** Adds an action for when nobody is left; only before that. */
     public void whenDone(Runnable action) {
-        whenDone = action;
+        Runnable first = whenDone;
+        whenDone = first == null
+                ? action
+                : () -> {
+                    first.run();
+                    action.run();
+                };
     }
 
     /** Its message has been routed: from now on it stands for the result. */

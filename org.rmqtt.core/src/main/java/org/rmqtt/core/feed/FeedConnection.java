@@ -170,7 +170,7 @@ final class FeedConnection extends InnerConnection {
             if (isConnected()) {
                 isFlowing = flows;
                 if (isSubscribed && !isAsking && !retainedDue.isEmpty()) {
-                    Set<String> due = Set.copyOf(retainedDue);
+                    Set<String> due = new LinkedHashSet<>(retainedDue);
                     retainedDue.clear();
                     subscribe(due, due);
                 }

@@ -8,9 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -93,12 +91,9 @@ public final class Feeds {
         }
     }
 
-    private static void await(CompletableFuture<Void> done, String what) {
-        try {
-            done.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
+    private void await(CompletableFuture<Void> done, String what) {
+        if (!cluster.hub().env().await(done, TimeUnit.SECONDS.toMillis(PATIENCE_SECONDS))
+                || done.isCompletedExceptionally()) {
             LOG.warn("{} although not all feeds of plug-ins are subscribed yet", what);
         }
     }

@@ -11,6 +11,7 @@ import org.rmqtt.api.journal.JournalRecord;
  */
 public final class JournalAttachment implements Journal {
     private final Journal journal;
+    private final PayloadStore payloads;
 
     /** The sorted numbers that recovery found; only set while the journal is rewritten from memory. */
     private volatile long[] recovered;
@@ -18,6 +19,12 @@ public final class JournalAttachment implements Journal {
     /** A new identity for the journal. */
     public JournalAttachment(Journal journal) {
         this.journal = journal;
+        this.payloads = new PayloadStore(journal);
+    }
+
+    /** The messages that several inboxes share. */
+    public PayloadStore payloads() {
+        return payloads;
     }
 
     /** Whether this attaches the given journal. */
@@ -31,8 +38,8 @@ public final class JournalAttachment implements Journal {
     }
 
     /** Whether a record of an earlier attachment is known to be gone from a journal that is being rewritten. */
-    public static boolean hasLost(Journal journal, long number) {
-        long[] numbers = journal instanceof JournalAttachment attachment ? attachment.recovered : null;
+    public boolean hasLost(long number) {
+        long[] numbers = recovered;
         return numbers != null && Arrays.binarySearch(numbers, number) < 0;
     }
 

@@ -1,8 +1,6 @@
 package org.rmqtt.core.journal;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -17,13 +15,19 @@ public final class LoopJournal {
     /** A client that takes longer than this, or than twice this, is not waited for. */
     private static final long PATIENCE_MILLIS = 10;
 
-    /** Something that is to be kept unless it is over before; run when it is. */
-    public interface Pending extends Runnable {
-        /** Whether there is nothing to keep any more. */
+    /** An inbox entry that is written unless its client acknowledges it first. */
+    public interface Pending {
+        /** Whether it no longer has to be written. */
         boolean isOver();
 
-        /** Gives the record to a journal, or none if that is null; true if it waits until the journal has it. */
-        boolean write(Journal current);
+        /** Appends the record to its inbox. */
+        void write();
+    }
+
+    /** An inbox that waits for an fsync. */
+    public interface Syncable {
+        /** The group is closed; returns what to run on the loop when everything appended until now is durable. */
+        Runnable beginSync();
     }
 
     private final NodeJournal node;
@@ -35,8 +39,8 @@ public final class LoopJournal {
     private List<Pending> young = new ArrayList<>();
     private List<Pending> old = new ArrayList<>();
     private List<Runnable> waiting = new ArrayList<>();
-    private final Deque<KeptMessage> unwritten = new ArrayDeque<>();
-    private final GroupPace pace = new GroupPace(System.nanoTime());
+    private final List<Syncable> unsynced = new ArrayList<>();
+    private final GroupPace pace;
     private boolean writesSoon;
     private boolean writesLater;
     private boolean ticks;
@@ -53,6 +57,7 @@ public final class LoopJournal {
         this.node = node;
         this.loop = loop;
         this.after = after;
+        this.pace = new GroupPace(node.env().nanoTime());
     }
 
     /** The journal of the node. */
@@ -60,23 +65,9 @@ public final class LoopJournal {
         return node;
     }
 
-    SessionLoop loop() {
+    /** The loop. */
+    public SessionLoop loop() {
         return loop;
-    }
-
-    /** A QoS 2 message has come from a publisher of this loop. */
-    void expect(KeptMessage message) {
-        unwritten.add(message);
-    }
-
-    /**
-     * QoS 2 messages count in the order in which they came, whatever other loops are quicker with: what a crash leaves of them
-     * is not behind what is sent again.
-     */
-    void completeInOrder() {
-        while (!unwritten.isEmpty() && unwritten.peek().isWritten()) {
-            unwritten.poll().complete();
-        }
     }
 
     /** Tells who has waited for a message that is gone, if anybody has: not now, while the queue that it was in may be changing. */
@@ -105,6 +96,13 @@ public final class LoopJournal {
         writeSoon();
     }
 
+    /** Includes an inbox in the next group. */
+    public void sync(Syncable inbox) {
+        assert loop.isInside();
+        unsynced.add(inbox);
+        writeSoon();
+    }
+
     /** A session of this loop is kept from now on; before messages are routed to it, on any thread. */
     public void hasSessions() {
         node.hasSessions(loop.index());
@@ -122,15 +120,6 @@ public final class LoopJournal {
         if (!ticks) {
             ticks = true;
             loop.schedule(this::tick, PATIENCE_MILLIS, TimeUnit.MILLISECONDS);
-        }
-    }
-
-    /** The same, but the journal gets it now: what there was of it before may go right after this. */
-    public void addNow(Pending entry) {
-        assert loop.isInside();
-        if (entry.write(node.current())) {
-            waiting.add(entry);
-            writeSoon();
         }
     }
 
@@ -174,21 +163,15 @@ public final class LoopJournal {
         writeSoon();
     }
 
-    /** Gives back the journal that has it, or null. */
-    private Journal append() {
+    /** Entries that are added meanwhile wait for the next call. */
+    private void append() {
         List<Pending> entries = fresh;
         fresh = new ArrayList<>();
-        Journal journal = node.current();
-        for (Pending entry : entries) {
-            if (entry.write(journal)) {
-                waiting.add(entry);
-            }
-        }
-        return journal;
+        entries.forEach(Pending::write);
     }
 
     /** At the end of this turn. */
-    void writeSoon() {
+    private void writeSoon() {
         assert loop.isInside();
         if (!writesSoon) {
             writesSoon = true;
@@ -207,7 +190,12 @@ public final class LoopJournal {
         if (underWay != null || gathers()) {
             return;
         }
-        Journal journal = append();
+        append();
+        for (Syncable inbox : unsynced) {
+            waiting.add(inbox.beginSync());
+        }
+        unsynced.clear();
+        Journal journal = node.current();
         if (waiting.isEmpty()) {
             return;
         }
@@ -223,7 +211,9 @@ public final class LoopJournal {
 
     /** Whether the entries wait for more; never if anybody but their publishers waits. */
     private boolean gathers() {
-        long delay = fresh.isEmpty() || !waiting.isEmpty() ? 0 : pace.delay(fresh.size(), System.nanoTime());
+        long delay = fresh.isEmpty() || isAwaited()
+                ? 0
+                : pace.delay(fresh.size(), node.env().nanoTime());
         if (delay > 0 && !writesLater) {
             writesLater = true;
             loop.schedule(
@@ -251,8 +241,12 @@ public final class LoopJournal {
         }
         group.forEach(Runnable::run);
         underWay = null;
-        if (!fresh.isEmpty() || !waiting.isEmpty()) {
+        if (!fresh.isEmpty() || isAwaited()) {
             write();
         }
+    }
+
+    private boolean isAwaited() {
+        return !waiting.isEmpty() || !unsynced.isEmpty();
     }
 }

@@ -2,99 +2,95 @@ package org.rmqtt.core.journal;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.env.Environment;
 
-/** Whether messages of sessions are kept over a restart at present, and where; any thread. */
+/** Which journal this node has at present, and whether its inboxes are replicated. Thread-safe. */
 public final class NodeJournal {
-    private volatile Journal journal;
-    private volatile SessionNumbers sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
-    private volatile boolean shared;
-    private volatile boolean staysInMemory;
-
-    /** The journal that was there last, if it has gone: what it has is there again when it is back. */
-    private volatile Journal gone;
-
-    /** Takes what messages have to say that it alone has, before all others do; null if there is none. */
-    private volatile Journal returning;
-
+    private final Environment env;
     private final AtomicLong loops = new AtomicLong();
+    private volatile JournalAttachment journal;
+    private volatile SessionNumbers sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
+    private volatile boolean isReplicated;
 
-    /** Keeps messages from now on, or no more. */
-    public void use(Journal newJournal, SessionNumbers newSessions) {
-        sessions = newSessions;
-        journal = newJournal;
-        gone = null;
+    /** The journal that was detached last; its records are available again when it returns. */
+    private volatile JournalAttachment detached;
+
+    /** A journal that has returned and is being rewritten; null otherwise. */
+    private volatile JournalAttachment returning;
+
+    /** A node without a journal. */
+    public NodeJournal(Environment env) {
+        this.env = env;
     }
 
-    /** A journal is back that has messages which are not in memory; it is {@linkplain #use used} soon. */
-    public void comesBack(Journal same) {
+    /** The environment of the node. */
+    public Environment env() {
+        return env;
+    }
+
+    /** Persists to this journal from now on. */
+    public void use(JournalAttachment newJournal, SessionNumbers newSessions) {
+        sessions = newSessions;
+        journal = newJournal;
+        detached = null;
+    }
+
+    /** A journal has returned and is about to be {@linkplain #use used}; the records that survive in it may be dropped already. */
+    public void comesBack(JournalAttachment same) {
         returning = same;
     }
 
-    /** Who is told what becomes of messages that are there; null if nobody is. */
-    Journal told() {
-        Journal current = journal;
-        return current == null ? returning : current;
+    /** Whether records may be dropped from a journal. */
+    public boolean isAttached(JournalAttachment some) {
+        return some != null && (some == journal || some == returning);
     }
 
-    /** Keeps nothing from now on. */
+    /** Persists nothing from now on. */
     public void stop() {
         returning = null;
-        gone = journal;
+        detached = journal;
         journal = null;
         sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
     }
 
-    /** The nodes of a cluster keep copies of sessions for each other from now on, with or without a journal; or no more. */
-    public void share(boolean isShared) {
-        shared = isShared;
+    /** Sets whether the node is in a cluster that replicates inboxes, with or without a journal. */
+    public void setReplicated(boolean replicated) {
+        isReplicated = replicated;
     }
 
-    /** Whether the nodes of a cluster keep copies of sessions for each other. */
-    public boolean isShared() {
-        return shared;
+    /** Whether the node is in a cluster that replicates inboxes. */
+    public boolean isReplicated() {
+        return isReplicated;
     }
 
-    /**
-     * Sessions are to have all messages in memory, since the journal is about to go or the node to come into a cluster; or they may leave
-     * some to the journal again.
-     */
-    public void stayInMemory(boolean stays) {
-        staysInMemory = stays;
+    /** The current journal, or else the one that was detached last; null if there has been none. */
+    public JournalAttachment latest() {
+        JournalAttachment current = journal;
+        return current == null ? detached : current;
     }
 
-    /** Whether sessions may leave messages to the journal; to one that is to come back, too, what it has already. */
-    public boolean takesShelves() {
-        return keeper() != null && !shared && !staysInMemory;
-    }
-
-    /** The journal that is there, or was last. */
-    public Journal keeper() {
-        Journal current = journal;
-        return current == null ? gone : current;
-    }
-
-    /** The journal, or null if nothing is kept. */
-    public Journal current() {
+    /** The journal, or null if nothing is persisted. */
+    public JournalAttachment current() {
         return journal;
     }
 
-    /** Whether anything is kept at present. */
+    /** Whether there is a journal. */
     public boolean isOn() {
         return journal != null;
     }
 
-    /** What records call the session of a client; {@link SessionNumbers#NOT_KEPT} while nothing is kept. */
+    /** The number by which the journal knows a client's session; {@link SessionNumbers#NOT_KEPT} if there is none. */
     public long sessionOf(String clientId, long epoch) {
         return journal == null ? SessionNumbers.NOT_KEPT : sessions.sessionOf(clientId, epoch);
     }
 
-    /** Whether the storage takes more. */
+    /** Whether the storage accepts more. */
     public boolean hasRoom() {
         Journal current = journal;
         return current == null || current.hasRoom();
     }
 
-    /** A loop has sessions that are kept; it stays so. */
+    /** Notes that a loop has persistent sessions; that is never reset. */
     void hasSessions(int loop) {
         long bit = 1L << loop;
         if ((loops.get() & bit) == 0) {
@@ -102,8 +98,8 @@ public final class NodeJournal {
         }
     }
 
-    /** The loops that have, or had, sessions that are kept; none while nothing is. */
+    /** A bit for each loop that has had persistent sessions; 0 while nothing is persisted or replicated. */
     public long loops() {
-        return journal == null && !shared ? 0 : loops.get();
+        return journal == null && !isReplicated ? 0 : loops.get();
     }
 }

@@ -1,2 +1,2 @@
-/** The messages of sessions in the journal of a node: when they are written, who waits for that, and how they are read back. */
+/** The binding to the journal of this node: group commit for each loop, and payloads that many sessions share. */
 package org.rmqtt.core.journal;

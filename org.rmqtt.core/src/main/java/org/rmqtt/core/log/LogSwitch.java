@@ -2,6 +2,7 @@ package org.rmqtt.core.log;
 
 import java.util.ArrayDeque;
 import java.util.Queue;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -21,6 +22,7 @@ public final class LogSwitch implements StateLog {
     /** One of so many commands, less one, is a sample. */
     private static final int SAMPLED = 15;
 
+    private final Environment env;
     private final Epochs epochs;
     private final Runnable onBusy;
     private final Histogram commitLatency;
@@ -47,7 +49,8 @@ public final class LogSwitch implements StateLog {
      * @param onBusy called for each command that is refused because too many wait
      * @param commitLatency gets how long one of sixteen commands takes to its reply
      */
-    public LogSwitch(Epochs epochs, Runnable onBusy, Histogram commitLatency) {
+    public LogSwitch(Environment env, Epochs epochs, Runnable onBusy, Histogram commitLatency) {
+        this.env = env;
         this.epochs = epochs;
         this.onBusy = onBusy;
         this.commitLatency = commitLatency;
@@ -79,9 +82,9 @@ public final class LogSwitch implements StateLog {
     }
 
     private ReplyHandler measured(ReplyHandler reply) {
-        long start = System.nanoTime();
+        long start = env.nanoTime();
         return answer -> {
-            commitLatency.record(System.nanoTime() - start);
+            commitLatency.record(env.nanoTime() - start);
             reply.onReply(answer);
         };
     }

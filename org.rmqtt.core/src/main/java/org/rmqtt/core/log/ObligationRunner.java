@@ -11,6 +11,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.Obligation;
@@ -28,6 +29,7 @@ public final class ObligationRunner implements StateObserver {
 
     private static final long RETRY_MILLIS = 2000;
 
+    private final Environment env;
     private final long ownNode;
     private final OpenWills wills;
     private final Map<Long, Obligation> open = new ConcurrentHashMap<>();
@@ -45,7 +47,8 @@ public final class ObligationRunner implements StateObserver {
     private Function<String, WillPublisher> publishers;
 
     /** Works for a node; idle until {@link #start}. */
-    public ObligationRunner(long ownNode, OpenWills wills) {
+    public ObligationRunner(Environment env, long ownNode, OpenWills wills) {
+        this.env = env;
         this.ownNode = ownNode;
         this.wills = wills;
     }
@@ -73,7 +76,7 @@ public final class ObligationRunner implements StateObserver {
         published.retainAll(stay);
         leftBehind.forEach(will -> publishSoon(will, publishers.apply(will.clientId())));
         wills.reset(obligations.stream().filter(Obligation::isWill).toList());
-        long now = System.currentTimeMillis();
+        long now = env.currentTimeMillis();
         obligations.forEach(obligation -> obliged(obligation, now));
         end(0);
     }
@@ -87,7 +90,7 @@ public final class ObligationRunner implements StateObserver {
     public void release() {
         if (held) {
             held = false;
-            long now = System.currentTimeMillis();
+            long now = env.currentTimeMillis();
             open.values().stream()
                     .sorted(Comparator.comparingLong(Obligation::id))
                     .forEach(obligation -> begin(obligation, publishers.apply(obligation.clientId()), now));
@@ -140,7 +143,7 @@ public final class ObligationRunner implements StateObserver {
         if (!obligation.equals(open.get(obligation.id()))) {
             return;
         }
-        long wait = obligation.dueMillis() - System.currentTimeMillis();
+        long wait = obligation.dueMillis() - env.currentTimeMillis();
         if (wait > 0) {
             publisher
                     .loop()
@@ -152,8 +155,7 @@ public final class ObligationRunner implements StateObserver {
             publish(obligation, publisher);
         } else {
             submit(
-                    new Command.Expired(
-                            log.node(), obligation.clientId(), obligation.epoch(), System.currentTimeMillis()),
+                    new Command.Expired(log.node(), obligation.clientId(), obligation.epoch(), env.currentTimeMillis()),
                     publisher.loop(),
                     () -> await(obligation, publisher));
         }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
@@ -19,6 +18,7 @@ import java.util.function.Function;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
@@ -49,7 +49,8 @@ public final class StateReplica implements StateMachine, StateLog {
     /** How many past digests are kept to compare with those of other nodes. */
     private static final int DIGESTS = 4096;
 
-    private final long instance = ThreadLocalRandom.current().nextLong();
+    private final long instance;
+    private final Environment env;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong ahead = new AtomicLong();
     private final AtomicLong submits = new AtomicLong();
@@ -58,7 +59,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private final Object lock = new Object();
     private final long[] digests = new long[DIGESTS];
     private final List<Answer> answers = new ArrayList<>();
-    private long aheadSaid = System.nanoTime() - AHEAD_PAUSE;
+    private long aheadSaid;
     private volatile long applied;
     private volatile BrokerState state = new BrokerState(NOBODY);
     private StateObserver observer = NOBODY;
@@ -81,6 +82,13 @@ public final class StateReplica implements StateMachine, StateLog {
 
         /** A claim of this process was granted, but nobody waits for the reply any more. */
         void orphaned(Command.Claim claim, CommandReply.Claimed granted);
+    }
+
+    /** An empty state. */
+    public StateReplica(Environment env) {
+        this.env = env;
+        this.instance = env.randomLong();
+        this.aheadSaid = env.nanoTime() - AHEAD_PAUSE;
     }
 
     /** Does something with the state while nothing is applied. */
@@ -211,7 +219,7 @@ public final class StateReplica implements StateMachine, StateLog {
         if (!LocalLog.mayBeRefused(command)) {
             lost.incrementAndGet();
         }
-        long now = System.nanoTime();
+        long now = env.nanoTime();
         if (now - aheadSaid >= AHEAD_PAUSE) {
             aheadSaid = now;
             LOG.error(
@@ -302,6 +310,11 @@ public final class StateReplica implements StateMachine, StateLog {
     @Override
     public int highestLevel() {
         return BrokerState.LEVEL;
+    }
+
+    @Override
+    public int lowestLevel() {
+        return BrokerState.KEEPS_INBOXES;
     }
 
     // ---- the core calls

@@ -1,2 +1,2 @@
-/** The session loops, which are Netty event loops; no other package of the core knows Netty. */
+/** The adapter to the real machine: event loops, clocks, threads and randomness. No other package of the core uses these directly. */
 package org.rmqtt.core.loop;

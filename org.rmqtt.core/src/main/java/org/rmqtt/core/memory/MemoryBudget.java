@@ -4,6 +4,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 
 /**
  * The part of the heap that messages may take, and what they take of it. Any thread.
@@ -31,22 +32,18 @@ public final class MemoryBudget {
     private final AtomicLong used = new AtomicLong();
     private final AtomicLongArray held = new AtomicLongArray(HOLDERS.length);
     private final ConcurrentHashMap<byte[], Integer> payloads = new ConcurrentHashMap<>();
-    private final MemoryNotices notices = new MemoryNotices(this);
+    private final MemoryNotices notices;
     private volatile long limit;
 
     /** A budget of so many bytes. */
-    public MemoryBudget(long limit) {
+    public MemoryBudget(Environment env, long limit) {
+        this.notices = new MemoryNotices(env, this);
         this.limit = limit;
     }
 
-    /** A budget of the usual share of the heap that this process may have. */
-    public static MemoryBudget ofHeap() {
-        return new MemoryBudget(heapShare(DEFAULT_PERCENT));
-    }
-
     /** So many percent of the largest heap that this process may have, without what the broker itself takes. */
-    public static long heapShare(int percent) {
-        return Math.max(LEAST, Runtime.getRuntime().maxMemory() - OWN) / 100 * percent;
+    public static long heapShare(Environment env, int percent) {
+        return Math.max(LEAST, env.maxHeapBytes() - OWN) / 100 * percent;
     }
 
     /** Changes the bound; what is held beyond it goes as new messages come. */

@@ -3,6 +3,7 @@ package org.rmqtt.core.memory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.slf4j.Logger;
@@ -17,16 +18,19 @@ public final class MemoryNotices {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MEGABYTE = 1024 * 1024;
 
+    private final Environment env;
     private final MemoryBudget budget;
     private final AtomicLongArray nextNanos = new AtomicLongArray(Holder.values().length);
     private final LongAdder[] unsaid = new LongAdder[Holder.values().length];
-    private volatile Counters counters = new Counters(0);
+    private volatile Counters counters;
 
-    MemoryNotices(MemoryBudget budget) {
+    MemoryNotices(Environment env, MemoryBudget budget) {
+        this.env = env;
         this.budget = budget;
+        this.counters = new Counters(env, 0);
         for (int i = 0; i < unsaid.length; i++) {
             unsaid[i] = new LongAdder();
-            nextNanos.set(i, System.nanoTime());
+            nextNanos.set(i, env.nanoTime());
         }
     }
 
@@ -77,7 +81,7 @@ public final class MemoryNotices {
         counters.add(counter);
         LongAdder count = unsaid[holder.ordinal()];
         count.increment();
-        long now = System.nanoTime();
+        long now = env.nanoTime();
         long next = nextNanos.get(holder.ordinal());
         return now - next >= 0 && nextNanos.compareAndSet(holder.ordinal(), next, now + PAUSE_NANOS)
                 ? count.sumThenReset()

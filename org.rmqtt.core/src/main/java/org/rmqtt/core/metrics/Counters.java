@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.core.env.Environment;
 
 /**
  * The counters of the broker. Each loop has a page of its own that only it writes, so that counting on the hot path is a
@@ -17,6 +18,7 @@ import org.rmqtt.api.mqtt.Origin;
 public final class Counters {
     private static final Counter[] ALL = Counter.values();
 
+    private final Environment env;
     private final Histogram deliveryLatency = Histogram.ofTimes();
     private final Histogram commitLatency = Histogram.ofTimes();
     private final Histogram forwardLatency = Histogram.ofTimes();
@@ -24,10 +26,11 @@ public final class Counters {
     private final LongAdder[] shared = new LongAdder[ALL.length];
 
     /** Counters for that many loops. */
-    public Counters(int loops) {
+    public Counters(Environment env, int loops) {
+        this.env = env;
         pages = new Page[loops];
         for (int i = 0; i < loops; i++) {
-            pages[i] = new Page(deliveryLatency);
+            pages[i] = new Page(env, deliveryLatency);
         }
         for (int i = 0; i < ALL.length; i++) {
             shared[i] = new LongAdder();
@@ -102,19 +105,21 @@ public final class Counters {
         private static final int SAMPLED = 31;
 
         private final AtomicLongArray values = new AtomicLongArray(ALL.length);
+        private final Environment env;
         private final Histogram deliveryLatency;
         private final Histogram queueLength = Histogram.ofLengths();
         private final Histogram absences = Histogram.ofAbsences();
         private int nodeDelivery;
 
-        private Page(Histogram deliveryLatency) {
+        private Page(Environment env, Histogram deliveryLatency) {
+            this.env = env;
             this.deliveryLatency = deliveryLatency;
         }
 
         /** A message that was taken in at a time goes to a client. */
         public void delivered(long createdMillis) {
             if ((nodeDelivery++ & SAMPLED) == 0) {
-                deliveryLatency.record(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - createdMillis));
+                deliveryLatency.record(TimeUnit.MILLISECONDS.toNanos(env.currentTimeMillis() - createdMillis));
             }
         }
 
@@ -123,7 +128,7 @@ public final class Counters {
             if (createdMillis >= connectedMillis) {
                 delivered(createdMillis);
             } else {
-                absences.recordAlone(TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - createdMillis));
+                absences.recordAlone(TimeUnit.MILLISECONDS.toNanos(env.currentTimeMillis() - createdMillis));
             }
         }
 

@@ -8,12 +8,14 @@ import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.env.Environment;
 
 /**
  * What other nodes have said that they have applied, and who waits until all have. A node that has fallen silent is not waited for: it
  * could not say so, and the clients of a dead node subscribe elsewhere just then. No more wait than SUBSCRIBEs are under way. Any thread.
  */
 public final class AppliedReports {
+    private final Environment env;
     private final Map<Long, Long> applied = new HashMap<>();
     private final PriorityQueue<Wait> waits = new PriorityQueue<>(Comparator.comparingLong(Wait::index));
     private final LongPredicate isHeard;
@@ -24,7 +26,8 @@ public final class AppliedReports {
     private record Wait(long index, SessionLoop loop, Runnable then, long dueNanos, Runnable onTimeout) {}
 
     /** Waits only for nodes that are up and not silent. One that was declared down may still report, and never catch up. */
-    AppliedReports(LongPredicate isHeard) {
+    AppliedReports(Environment env, LongPredicate isHeard) {
+        this.env = env;
         this.isHeard = isHeard;
     }
 
@@ -58,7 +61,7 @@ public final class AppliedReports {
     public synchronized void whenAll(
             Collection<Long> nodes, long index, SessionLoop loop, Runnable then, long millis, Runnable onTimeout) {
         nodes.forEach(node -> applied.putIfAbsent(node, 0L));
-        waits.add(new Wait(index, loop, then, System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), onTimeout));
+        waits.add(new Wait(index, loop, then, env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis), onTimeout));
         check();
         setTimer();
     }
@@ -67,13 +70,13 @@ public final class AppliedReports {
         Wait first = waits.peek();
         if (first != null && !hasTimer) {
             hasTimer = true;
-            first.loop().schedule(this::giveUp, first.dueNanos() - System.nanoTime(), TimeUnit.NANOSECONDS);
+            first.loop().schedule(this::giveUp, first.dueNanos() - env.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 
     private synchronized void giveUp() {
         hasTimer = false;
-        long now = System.nanoTime();
+        long now = env.nanoTime();
         while (!waits.isEmpty() && now - waits.peek().dueNanos() >= 0) {
             Wait late = waits.poll();
             late.loop().execute(late.onTimeout());

@@ -3,8 +3,6 @@ package org.rmqtt.core.peer;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.QoS;
 
 /**
  * What one lane of another node brings: frames are taken in their order when this node has applied what their sender had,
@@ -17,7 +15,7 @@ final class InLane {
     private final PeerHub hub;
     private final Deque<Frame> waiting = new ArrayDeque<>();
     private final Deque<Acceptance> accepting = new ArrayDeque<>();
-    private final RecentNumbers recent;
+
     private long stream;
     private long senderIncarnation;
     private long receiverIncarnation;
@@ -36,13 +34,6 @@ final class InLane {
             this.upTo = upTo;
         }
 
-        /** A message has been taken. */
-        void took(Message message) {
-            if (message.qos() != QoS.AT_MOST_ONCE) {
-                recent.add(message.number());
-            }
-        }
-
         /** Somebody more has something to do. */
         void open() {
             open.incrementAndGet();
@@ -59,7 +50,6 @@ final class InLane {
         this.lane = lane;
         this.loop = loop;
         this.hub = hub;
-        this.recent = hub.recent(node, lane);
     }
 
     long node() {

@@ -3,11 +3,10 @@ package org.rmqtt.core.peer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.delivery.Keeping;
-import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.LocalClient;
@@ -60,11 +59,7 @@ final class ItemIntake {
                 return 0;
             }
             if (message != null) {
-                acceptance.took(message);
-                boolean isWill = message.origin().kind() == Origin.Kind.LASTWILL;
-                if (isWill && hub.wills().isRepeated(message.number(), node) || hub.wasOffered(message)) {
-                    return deliverOwed(message, LocalClient.WHOEVER_CAME_LATER, frame.index(item), acceptance);
-                }
+
                 return lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
             }
             ItemProto proto = ItemProto.parser().parseFrom(frame.bytes, frame.offset(item), frame.length(item));
@@ -82,45 +77,35 @@ final class ItemIntake {
             case ADOPTED -> {
                 AdoptedProto adopted = item.getAdopted();
                 Message message = WireMessages.decode(adopted.getMessage());
-                long goneAt = adopted.getAdoptedAt();
-                if (goneAt == 0) {
-                    goneAt = hub.takeOffer(message);
-                    // else only what this node has adopted gets it; a session that comes later may bring it, too
-                    acceptance.took(message);
+                // release b10a2f72 also sends what a dead node had not acknowledged, for sessions without replicas
+                if (adopted.getAdoptedAt() == 0
+                        && adopted.getRoutedAt() == item.getIndex()
+                        && MessageHeader.isOnce(message)) {
+                    return lanes.delivery().deliver(message, item.getIndex(), acceptance::open, acceptance::settle);
                 }
-                return deliverOwed(message, goneAt, adopted.getRoutedAt(), acceptance);
             }
             case PICK -> {
                 return takePick(node, lane, item.getPick(), item.getIndex(), acceptance);
             }
             case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
-            case SESSION -> hub.items().onSession(node, item.getSession(), lanes.delivery());
+            case SESSION -> LOG.debug("Ignored the content of a session that node {} has lost in a conflict", node);
             case RETAINED -> hub.items().onRetained(item.getRetained(), item.getIndex(), lanes.delivery());
             case SETTLED -> settled(item.getSettled());
             case COPIES -> {
                 hub.items().onCopies(item.getCopies());
                 acceptance.open();
-                lanes.delivery().keeping().journal().whenKept(acceptance::settle);
+                lanes.delivery().persistence().journal().whenKept(acceptance::settle);
             }
             case CONTENTS -> hub.items().onContents(node, item.getContents(), lanes.delivery());
             case FOLLOW -> {
                 Message message =
                         WireMessages.decode(item.getFollow().getEntry().getMessage());
-                lanes.delivery().keeping().aside(message, acceptance::open, acceptance::settle, () -> hub.items()
+                lanes.delivery().persistence().aside(message, acceptance::open, acceptance::settle, () -> hub.items()
                         .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
             }
             default -> LOG.warn("node {} sent an item of a kind that is not known here", node);
         }
         return 0;
-    }
-
-    private long deliverOwed(Message message, long goneAt, long routedAt, InLane.Acceptance acceptance) {
-        LoopDelivery delivery = lanes.delivery();
-        delivery.openInbox();
-        delivery.keeping().begin(message, acceptance::open, acceptance::settle);
-        long loops = delivery.deliverOwed(message, goneAt, routedAt);
-        delivery.keeping().end();
-        return loops;
     }
 
     private long takePick(long node, int lane, PickProto pick, long index, InLane.Acceptance acceptance)
@@ -132,25 +117,25 @@ final class ItemIntake {
             return 0;
         }
         LocalSubscription chosen = member == null ? null : member.local();
-        boolean isRepeated = chosen != null && !lanes.isFirst(message, pick.getFilter());
-        if (chosen != null && !isRepeated) {
+        // a pick that its sender keeps was meant for a clean session, and would not follow a persistent one
+        if (chosen != null && (pick.getKept() == 0 || !member.hasCopies())) {
             LocalClient client = chosen.client();
             Share share = new Share(chosen.share().filter(), node, lane, pick.getKept());
             lanes.delivery().openInbox();
-            Keeping keeping = lanes.delivery().keeping();
-            keeping.begin(message, acceptance::open, acceptance::settle);
+            PersistenceTracker persistence = lanes.delivery().persistence();
+            persistence.begin(message, acceptance::open, acceptance::settle);
             lanes.delivery().after(client.loop(), message, () -> client.deliverShared(message, chosen, share));
-            keeping.end();
+            persistence.end();
             return 1L << client.loop().index() & ~(1L << lanes.loop().index());
         }
-        if (!isRepeated && pick.getHops() < MAX_HOPS) {
+        if (pick.getHops() < MAX_HOPS) {
             Ticket ticket = Ticket.relayed();
             ticket.add();
             acceptance.open();
             rerouting.giveAgain(message, pick, ticket, pick.getHops() + 1);
             ticket.whenDone(acceptance::settle);
             ticket.settle();
-        } else if (!isRepeated) {
+        } else {
             counters.add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
         }
         if (pick.getKept() != 0) {

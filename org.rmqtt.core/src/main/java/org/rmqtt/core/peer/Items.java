@@ -20,28 +20,17 @@ final class Items {
                 .toByteArray();
     }
 
-    /** A message that a dead node has not acknowledged. */
-    static byte[] adopted(Message message, long adoptedAt, long routedAt, long index) {
-        AdoptedProto adopted = AdoptedProto.newBuilder()
+    /** A QoS 2 message that may have been sent before. Release b10a2f72 filters duplicates for clean sessions only in this form. */
+    static byte[] repeated(Message message, long index) {
+        AdoptedProto repeated = AdoptedProto.newBuilder()
                 .setMessage(WireMessages.encode(message))
-                .setAdoptedAt(adoptedAt)
-                .setRoutedAt(routedAt)
+                .setRoutedAt(index)
                 .build();
         return ItemProto.newBuilder()
                 .setIndex(index)
-                .setAdopted(adopted)
+                .setAdopted(repeated)
                 .build()
                 .toByteArray();
-    }
-
-    /** Everything of a node that died at an index has been matched again by one loop. */
-    static ItemProto matchedAgain(long index, int lanes) {
-        BarrierProto barrier = BarrierProto.newBuilder()
-                .setEpoch(index)
-                .setLanes(lanes)
-                .setMatchedAgain(true)
-                .build();
-        return ItemProto.newBuilder().setIndex(index).setBarrier(barrier).build();
     }
 
     /** One loop has nothing more for a node that has left at an index, nor for the sessions that it had. */

@@ -5,9 +5,9 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ThreadLocalRandom;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.SharedPick;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -20,12 +20,13 @@ final class KeptPicks {
     /** So many messages and bytes are kept; then the oldest are given up and counted. */
     static final int MAX_MESSAGES = 16_384;
 
-    private static final long MAX_BYTES =
-            Math.min(16L * 1024 * 1024, Runtime.getRuntime().maxMemory() / 64);
+    private static final long MAX_BYTES = 16L * 1024 * 1024;
+    private static final int HEAP_PARTS = 64;
 
     private final Counters.Page counters;
     private final Map<Long, Kept> all = new LinkedHashMap<>();
-    private long lastId = ThreadLocalRandom.current().nextLong();
+    private final long maxBytes;
+    private long lastId;
     private long bytes;
 
     /** A message at a node; the node has accepted it, or its lane still has it. */
@@ -46,7 +47,9 @@ final class KeptPicks {
         }
     }
 
-    KeptPicks(Counters.Page counters) {
+    KeptPicks(Environment env, Counters.Page counters) {
+        this.lastId = env.randomLong();
+        this.maxBytes = Math.min(MAX_BYTES, env.maxHeapBytes() / HEAP_PARTS);
         this.counters = counters;
     }
 
@@ -56,7 +59,7 @@ final class KeptPicks {
         Kept kept = new Kept(message, member, node);
         all.put(lastId, kept);
         bytes += kept.size();
-        for (Iterator<Kept> oldest = all.values().iterator(); all.size() > MAX_MESSAGES || bytes > MAX_BYTES; ) {
+        for (Iterator<Kept> oldest = all.values().iterator(); all.size() > MAX_MESSAGES || bytes > maxBytes; ) {
             bytes -= oldest.next().size();
             oldest.remove();
             counters.add(Counter.SHARED_GIVEN_UP);

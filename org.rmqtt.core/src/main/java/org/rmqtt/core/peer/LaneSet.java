@@ -3,7 +3,6 @@ package org.rmqtt.core.peer;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -13,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -90,19 +88,15 @@ public final class LaneSet implements Forwarder {
     /** What one command has changed: a life of a node ends behind its clients. */
     private record Moves(List<MovedClient> moved, List<GoneNode> gone) {}
 
-    /**
-     * A life of a node that is over.
-     *
-     * @param up those that have come up at the same index
-     */
-    record GoneNode(NodeRef node, Gone how, long index, List<NodeRef> up) {}
+    /** A life of a node that has ended at a log index. */
+    record GoneNode(NodeRef node, Gone how, long index) {}
 
     LaneSet(LoopDelivery delivery, PeerHub hub, Counters.Page counters) {
         this.delivery = delivery;
         this.hub = hub;
         this.counters = counters;
         this.rerouting = new Rerouting(this, delivery, hub, counters);
-        this.kept = new KeptPicks(counters);
+        this.kept = new KeptPicks(hub.env(), counters);
         this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
@@ -129,7 +123,7 @@ public final class LaneSet implements Forwarder {
     public void forward(Message message, long nodeId, long index, Ticket ticket, boolean isKept) {
         OutLane lane = laneFor(message, nodeId);
         if (lane != null) {
-            add(lane, new Outgoing(null, index, message, null, ticket, null, isKept, null, null));
+            add(lane, new Outgoing(null, index, message, null, ticket, isKept, null, null));
             counters.add(Counter.FORWARDED);
         }
     }
@@ -154,7 +148,7 @@ public final class LaneSet implements Forwarder {
                                 : 0)
                 .build();
         ItemProto item = ItemProto.newBuilder().setIndex(index).setPick(pick).build();
-        add(lane, new Outgoing(item.toByteArray(), index, message, pick, ticket, null, hasCopies, null, null));
+        add(lane, new Outgoing(item.toByteArray(), index, message, pick, ticket, hasCopies, null, null));
         counters.add(Counter.FORWARDED);
     }
 
@@ -182,42 +176,31 @@ public final class LaneSet implements Forwarder {
         }
         byte[] item = Items.retained(retained, index);
         for (NodeRef peer : hub.peers()) {
-            add(openLane(lifeOf(peer)), new Outgoing(item, index, null, null, ticket, null));
+            add(openLane(lifeOf(peer)), new Outgoing(item, index, ticket));
         }
     }
 
     @Override
-    public void begins(Message message) {
-        hub.recent(hub.ownId(), loop().index()).add(message.number());
-    }
-
-    @Override
-    public void offer(Message message, long[] nodeIds, long index, Ticket ticket) {
-        delivery.deliverOwed(message, hub.takeOffer(message), index);
-        byte[] item = Items.adopted(message, 0, index, index);
-        for (long nodeId : nodeIds) {
-            OutLane lane = laneFor(message, nodeId);
-            if (lane != null) {
-                add(lane, new Outgoing(item, index, message, null, ticket, null, true, null, null));
-            }
+    public void forwardAgain(Message message, long nodeId, long index, Ticket ticket) {
+        OutLane lane = laneFor(message, nodeId);
+        if (lane != null) {
+            add(lane, new Outgoing(Items.repeated(message, index), index, message, null, ticket, true, null, null));
         }
     }
 
     /** Sends something that is no message; it is not dropped when the lane is full. */
-    public void send(long nodeId, ItemProto item, Ticket ticket, Runnable onGone) {
+    public void send(long nodeId, ItemProto item) {
         assert loop().isInside();
         NodeRef peer = hub.peer(nodeId);
         if (peer != null) {
-            add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null, null, ticket, onGone));
-        } else if (onGone != null) {
-            onGone.run();
+            add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null));
         }
     }
 
     /**
      * Sends changes of inboxes to a node that keeps copies.
      *
-     * @param taken as in {@code CopyLink}
+     * @param taken as in {@code ReplicaLink}
      */
     public void sendCopies(long nodeId, CopiesProto changes, long index, LongConsumer taken) {
         assert loop().isInside();
@@ -250,7 +233,7 @@ public final class LaneSet implements Forwarder {
                 lane = newLane(peer, numbers + loop().index());
                 lanes.put(nodeId, lane);
             }
-            lane.add(new Outgoing(item.toByteArray(), item.getIndex(), null, null, null, null, false, null, taken));
+            lane.add(new Outgoing(item.toByteArray(), item.getIndex(), null, null, null, false, null, taken));
             scheduleFlush();
         }
     }
@@ -261,11 +244,6 @@ public final class LaneSet implements Forwarder {
         if (lane != null && lane.peer().incarnation() <= gone.incarnation()) {
             lanes.remove(gone.id()).end();
         }
-    }
-
-    /** Gives one client a message, whose session is at a node, which may be this one. */
-    public void give(NodeRef to, ItemProto item, Message message, Ticket ticket) {
-        rerouting.give(to, item, message, ticket);
     }
 
     /** Sends a message for one client to its new node. */
@@ -279,7 +257,6 @@ public final class LaneSet implements Forwarder {
                         message,
                         null,
                         ticket,
-                        null,
                         true,
                         item.getFollow().getClientId(),
                         null));
@@ -362,12 +339,7 @@ public final class LaneSet implements Forwarder {
 
     private void routeAgain(OutLane lane) {
         rerouting.giveAgain(kept.takeOf(lane.peer()));
-        rerouting.routeAgain(lane);
-    }
-
-    /** Sends a message to a node that is up, to be acknowledged before the ticket is done. */
-    void add(NodeRef peer, byte[] item, long index, Message message, Ticket ticket) {
-        add(lane(peer), new Outgoing(item, index, message, null, ticket, null));
+        rerouting.end(lane);
     }
 
     private void add(OutLane lane, Outgoing item) {
@@ -392,17 +364,6 @@ public final class LaneSet implements Forwarder {
         copies.values().forEach(OutLane::flush);
         contents.values().forEach(OutLane::flush);
         out.values().forEach(OutLane::flush);
-    }
-
-    @Override
-    public boolean hasTaken(Message message) {
-        boolean isWill = message.origin().kind() == Origin.Kind.LASTWILL;
-        return isWill && hub.wills().isKnown(message.number()) || hub.wasOffered(message);
-    }
-
-    @Override
-    public boolean isFirst(Message message, String sharedFilter) {
-        return message.origin().kind() != Origin.Kind.LASTWILL || hub.wills().isFirst(message.number(), sharedFilter);
     }
 
     @Override
@@ -439,7 +400,7 @@ public final class LaneSet implements Forwarder {
 
     /** Adds what the lanes have to the sums of their nodes. */
     void addTo(Streams streams) {
-        long now = System.nanoTime();
+        long now = hub.env().nanoTime();
         out.values().forEach(lane -> streams.add(lane.load(now)));
         in.values().forEach(lane -> streams.add(lane.node(), lane.frames(), lane.unacknowledged()));
     }
@@ -482,7 +443,7 @@ public final class LaneSet implements Forwarder {
 
     void tick() {
         assert loop().isInside();
-        long now = System.nanoTime();
+        long now = hub.env().nanoTime();
         for (Map<Long, OutLane> lanes : List.of(copies, contents, out)) {
             lanes.values().forEach(lane -> lane.tick(now, hub.settings().suspectNanos()));
         }
@@ -529,7 +490,7 @@ public final class LaneSet implements Forwarder {
                 rerouting.follow(next, replaced.getOrDefault(next.from(), ending.getOrDefault(from, out.get(from))));
             } else if (!gone.isEmpty()) {
                 GoneNode next = gone.poll();
-                onGone(next.node(), next.how(), next.index(), next.up());
+                onGone(next.node(), next.how(), next.index());
             } else if (!untold.isEmpty()) {
                 begin(untold.poll());
             } else if (!replaced.isEmpty()) {
@@ -554,10 +515,10 @@ public final class LaneSet implements Forwarder {
         gone.addAll(next.gone());
     }
 
-    /** A life of a node is over; its messages are matched again for the clients adopted from it at an index. */
-    private void onGone(NodeRef gone, Gone how, long adoptedAt, List<NodeRef> up) {
+    /** A life of a node has ended; the messages for its persistent sessions have followed them already. */
+    private void onGone(NodeRef gone, Gone how, long index) {
         if (how == Gone.LEFT) {
-            onLeft(gone, adoptedAt);
+            onLeft(gone, index);
             return;
         }
         in.values().stream().filter(lane -> lane.node() == gone.id()).forEach(InLane::drop);
@@ -566,13 +527,8 @@ public final class LaneSet implements Forwarder {
         rerouting.giveAgain(kept.takeOf(gone));
         OutLane lane = ending.remove(gone.id());
         if (lane != null) {
-            Set<NodeRef> others = new LinkedHashSet<>(hub.peers());
-            others.addAll(up);
-            rerouting.matchAgain(lane, adoptedAt, others);
+            rerouting.end(lane);
         }
-        ItemProto item = Items.matchedAgain(adoptedAt, hub.laneCount());
-        hub.peers().forEach(peer -> send(peer.id(), item, null, null));
-        hub.items().onMatchedAgain(adoptedAt, delivery);
     }
 
     /**
@@ -586,7 +542,7 @@ public final class LaneSet implements Forwarder {
         if (lane.peer().equals(gone)) {
             lane.left();
             byte[] item = Items.left(leftAt, hub.laneCount()).toByteArray();
-            lane.add(new Outgoing(item, leftAt, null, null, null, null));
+            lane.add(new Outgoing(item, leftAt, null));
             scheduleFlush();
             loop().schedule(() -> retire(lane), LEFT_SECONDS, TimeUnit.SECONDS);
         }
@@ -595,7 +551,7 @@ public final class LaneSet implements Forwarder {
     private void retire(OutLane lane) {
 
         if (out.remove(lane.peer().id(), lane)) {
-            rerouting.routeAgain(lane);
+            rerouting.end(lane);
         }
     }
 

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
@@ -32,7 +31,7 @@ final class OutLane {
     private static final long NO_PROBE = 0;
     private static final int MAX_FRAME_BYTES = 4 * 1024 * 1024;
 
-    private final long stream = ThreadLocalRandom.current().nextLong();
+    private final long stream;
     private final NodeRef peer;
     private final int lane;
     private final PeerHub hub;
@@ -44,7 +43,7 @@ final class OutLane {
     private final Deque<Long> frames = new ArrayDeque<>();
     private long firstSent = 1;
     private long bytes;
-    private long progressNanos = System.nanoTime();
+    private long progressNanos;
     /** The number whose way there and back is measured; one at a time. */
     private long probe = NO_PROBE;
 
@@ -75,6 +74,8 @@ final class OutLane {
         this.hub = hub;
         this.writer = writer;
         this.kept = kept;
+        this.stream = hub.env().randomLong();
+        this.progressNanos = hub.env().nanoTime();
     }
 
     NodeRef peer() {
@@ -103,7 +104,7 @@ final class OutLane {
 
     void add(Outgoing item) {
         if (isEmpty()) {
-            progressNanos = System.nanoTime();
+            progressNanos = hub.env().nanoTime();
         }
         unsent.add(suspected ? released(item) : item);
         weigh(item.size());
@@ -142,7 +143,7 @@ final class OutLane {
             frames.add(firstSent + sent.size() - 1);
             if (probe == NO_PROBE) {
                 probe = frames.peekLast();
-                probeNanos = System.nanoTime();
+                probeNanos = hub.env().nanoTime();
             }
         }
     }
@@ -167,7 +168,7 @@ final class OutLane {
         if (upTo < firstSent) {
             return;
         }
-        progressNanos = System.nanoTime();
+        progressNanos = hub.env().nanoTime();
         if (probe != NO_PROBE && probe <= upTo) {
             hub.forwardLatency().record(progressNanos - probeNanos);
             probe = NO_PROBE;
@@ -226,7 +227,7 @@ final class OutLane {
 
     /** This node begins a new life, in which acknowledgements of the one before do not count. */
     void goOn() {
-        progressNanos = System.nanoTime();
+        progressNanos = hub.env().nanoTime();
         resend();
     }
 

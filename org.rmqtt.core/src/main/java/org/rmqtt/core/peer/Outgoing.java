@@ -14,7 +14,6 @@ import org.rmqtt.wire.PickProto;
  * @param message the message in it, to be matched again if the node dies; null if there is none
  * @param pick the member of a shared group that the message is for, or null
  * @param ticket settled when the node has accepted it, or null
- * @param onGone run if the node dies before it has accepted it, or null
  * @param isKept whether it is for a session with copies, so that the ticket waits also for a node that is suspected
  * @param only the client that the message is for, or null
  * @param taken gets the index that the node had applied when it accepted this, or null
@@ -25,15 +24,14 @@ record Outgoing(
         Message message,
         PickProto pick,
         Ticket ticket,
-        Runnable onGone,
         boolean isKept,
         String only,
         LongConsumer taken) {
     private static final int OVERHEAD = 64;
 
-    /** Something that no session keeps. */
-    Outgoing(byte[] bytes, long index, Message message, PickProto pick, Ticket ticket, Runnable onGone) {
-        this(bytes, index, message, pick, ticket, onGone, false, null, null);
+    /** An item without a message. */
+    Outgoing(byte[] bytes, long index, Ticket ticket) {
+        this(bytes, index, null, null, ticket, false, null, null);
     }
 
     /** About how many bytes it takes, here and in a frame. */
@@ -54,7 +52,7 @@ record Outgoing(
     /** The same without anybody who waits for it. */
     Outgoing released() {
         settle();
-        return new Outgoing(bytes, index, message, pick, null, onGone, false, only, taken);
+        return new Outgoing(bytes, index, message, pick, null, false, only, taken);
     }
 
     void settle() {

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
@@ -19,10 +18,10 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
-import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.ClientRecord;
@@ -56,7 +55,6 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerHub.class);
     private static final long TICK_MILLIS = 500;
-    private static final long ABSENT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
     private final Routing routing;
     private final Counters counters;
@@ -64,12 +62,10 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final FrameInbox inbox;
     private final Map<Long, NodeRef> peers = new ConcurrentHashMap<>();
     private final Map<Long, NodeRef> known = new ConcurrentHashMap<>();
-    private final Map<Long, Long> absent = new ConcurrentHashMap<>();
-    private final Map<Long, RecentNumbers> recent = new ConcurrentHashMap<>();
-    private final WillNumbers wills = new WillNumbers();
-    private final OfferedNumbers offered;
+
     private final AppliedWaits waits = new AppliedWaits();
-    private final AppliedReports reports = new AppliedReports(this::hears);
+    private final AppliedReports reports;
+    private final Environment env;
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
     private final List<NodeRef> upInCommand = new ArrayList<>();
     private final List<MovedClient> movedInCommand = new ArrayList<>();
@@ -92,7 +88,8 @@ public final class PeerHub implements PeerListener, StateObserver {
     public PeerHub(Routing routing, NodeDelivery nodeDelivery, List<SessionLoop> loops, Counters counters) {
         this.routing = routing;
         this.counters = counters;
-        this.offered = new OfferedNumbers(counters);
+        this.env = nodeDelivery.journal().env();
+        this.reports = new AppliedReports(env, this::hears);
         this.lanes = new LaneSet[loops.size()];
         for (SessionLoop loop : loops) {
             lanes[loop.index()] = new LaneSet(nodeDelivery.on(loop), this, counters.page(loop.index()));
@@ -156,10 +153,8 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     /** A node has gone while this one was about to {@link #join}, which the others knew to be up; right after that. */
     public void hasGone(NodeRef node, Gone how, long index) {
-        if (how == Gone.DOWN && !peers.containsKey(node.id())) {
-            absent.put(node.id(), System.nanoTime());
-        }
-        tell(List.of(), List.of(new GoneNode(node, how, index, List.of())));
+
+        tell(List.of(), List.of(new GoneNode(node, how, index)));
     }
 
     /** Clients have gone to other nodes while this one did not see it; before anything is routed by the new table. */
@@ -271,7 +266,7 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     private void add(NodeRef node) {
         if (node.id() != ownId()) {
-            absent.remove(node.id());
+
             known.put(node.id(), node);
             // what was not heard of was another life
             silent.remove(node.id());
@@ -283,9 +278,6 @@ public final class PeerHub implements PeerListener, StateObserver {
     public void nodeGone(NodeRef node, Gone how) {
         if (peers.remove(node.id(), node)) {
             goneInCommand.put(node, how);
-            if (how == Gone.DOWN) {
-                absent.put(node.id(), System.nanoTime());
-            }
         }
     }
 
@@ -303,7 +295,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         }
 
         @Override
-        public void moved(ClientRecord client, NodeRef oldOwner, boolean handover) {
+        public void moved(ClientRecord client, NodeRef oldOwner) {
             if (client.inbox() != null) {
                 movedInCommand.add(new MovedClient(
                         client.clientId(),
@@ -320,10 +312,9 @@ public final class PeerHub implements PeerListener, StateObserver {
             if (movedInCommand.isEmpty() && upInCommand.isEmpty() && goneInCommand.isEmpty()) {
                 return;
             }
-            List<NodeRef> others =
-                    upInCommand.stream().filter(node -> node.id() != ownId()).toList();
+
             List<GoneNode> over = goneInCommand.entrySet().stream()
-                    .map(gone -> new GoneNode(gone.getKey(), gone.getValue(), index, others))
+                    .map(gone -> new GoneNode(gone.getKey(), gone.getValue(), index))
                     .toList();
             if (!movedInCommand.isEmpty() || !over.isEmpty()) {
                 tell(List.copyOf(movedInCommand), over);
@@ -365,6 +356,11 @@ public final class PeerHub implements PeerListener, StateObserver {
     }
 
     // ---- for lanes
+
+    /** The environment of the node. */
+    public Environment env() {
+        return env;
+    }
 
     PeerNetwork network() {
         return network;
@@ -436,40 +432,6 @@ public final class PeerHub implements PeerListener, StateObserver {
     SharedGroup.Member member(String clientId, String filterText) {
         TopicFilter filter = TopicFilter.parse(filterText).orElse(null);
         return filter == null ? null : routing.current().member(filter, clientId);
-    }
-
-    /** The nodes that were declared down lately and have not come back. */
-    public Set<Long> absent() {
-        absent.values().removeIf(since -> System.nanoTime() - since > ABSENT_NANOS);
-        return Set.copyOf(absent.keySet());
-    }
-
-    RecentNumbers recent(long node, int lane) {
-        return recent.computeIfAbsent(node << LANE_BITS | lane, key -> new RecentNumbers());
-    }
-
-    /**
-     * A message is offered that this node may have had: who is to get it, as {@link LocalClient#isOwed} has it; any thread. It is noted
-     * only if it is sure to be delivered, so if the first one comes at this very moment it may arrive twice, but does arrive.
-     */
-    long takeOffer(Message message) {
-        boolean isKnown = recent.values().stream().anyMatch(lane -> lane.contains(message.number()));
-        return !isKnown && offered.add(message) ? LocalClient.WHOEVER : LocalClient.WHOEVER_CAME_LATER;
-    }
-
-    /** Whether a message that comes as new has been {@linkplain #takeOffer offered} before; any thread. */
-    boolean wasOffered(Message message) {
-        return offered.has(message);
-    }
-
-    /** Tells of which messages that other nodes have sent lately this node has taken; by their numbers; any thread. */
-    public LongPredicate taken() {
-        return RecentNumbers.among(recent.values());
-    }
-
-    /** The wills that other nodes have brought lately. */
-    WillNumbers wills() {
-        return wills;
     }
 
     /** What other nodes have said that they have applied. */

@@ -31,9 +31,7 @@ final class PickReports {
     void flush() {
         waiting.forEach((key, settled) -> lanes.send(
                 key >> PeerHub.LANE_BITS,
-                ItemProto.newBuilder().setSettled(settled).build(),
-                null,
-                null));
+                ItemProto.newBuilder().setSettled(settled).build()));
         waiting.clear();
     }
 }

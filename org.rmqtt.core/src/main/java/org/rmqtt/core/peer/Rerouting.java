@@ -1,9 +1,6 @@
 package org.rmqtt.core.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -13,7 +10,6 @@ import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
@@ -32,20 +28,13 @@ final class Rerouting {
         this.counters = counters;
     }
 
-    /** This node has not seen how that life ended: everybody is offered what is left. */
-    void routeAgain(OutLane lane) {
-        for (Outgoing item : leftOn(lane)) {
-            if (item.message().qos() != QoS.AT_MOST_ONCE) {
-                sendAgain(item, LocalClient.WHOEVER_CAME_LATER, hub.applied(), hub.peers());
+    /** Ends a lane. Messages for shared groups go to another member; those for persistent sessions have followed them before. */
+    void end(OutLane lane) {
+        for (Outgoing item : lane.end()) {
+            if (item.pick() != null) {
+                giveAgain(
+                        item.message(), item.pick(), item.ticket(), item.pick().getHops());
             }
-            item.settle();
-        }
-    }
-
-    /** That life ended at an index: its sessions that found an adopter there, one of some nodes, get what is left. */
-    void matchAgain(OutLane lane, long adoptedAt, Collection<NodeRef> adopters) {
-        for (Outgoing item : leftOn(lane)) {
-            sendAgain(item, adoptedAt, adoptedAt, adopters);
             item.settle();
         }
     }
@@ -58,7 +47,7 @@ final class Rerouting {
      */
     void follow(MovedClient client, OutLane lane) {
         if (client.from().id() == hub.ownId()) {
-            delivery.keeping().awaited().forEach(each -> follow(client, each));
+            delivery.persistence().awaited().forEach(each -> follow(client, each));
         } else if (lane != null) {
             for (Outgoing item : lane.unacknowledged()) {
                 if (item.message() != null) {
@@ -118,53 +107,10 @@ final class Rerouting {
     /** Gives one client a message, whose session is at a node, which may be this one. */
     void give(NodeRef to, ItemProto item, Message message, Ticket ticket) {
         if (to.id() == hub.ownId()) {
-            delivery.keeping().local(message, ticket == null ? new Ticket() : ticket, item, () -> hub.items()
+            delivery.persistence().local(message, ticket == null ? new Ticket() : ticket, item, () -> hub.items()
                     .onFollow(item.getFollow(), item.getIndex(), message, delivery));
         } else {
             lanes.follow(to, item, message, ticket);
-        }
-    }
-
-    /**
-     * Ends a lane, and sees to all that is left but messages that go to everybody who subscribes. It gives these in the order
-     * in which this loop has taken them in: that node may have been offered what another one left behind it had already
-     * been sent what came later.
-     */
-    private List<Outgoing> leftOn(OutLane lane) {
-        List<Outgoing> messages = new ArrayList<>();
-        for (Outgoing item : lane.end()) {
-            if (item.only() != null) {
-                // it has gone on with its client
-                item.settle();
-                continue;
-            }
-            if (item.message() != null && item.pick() == null) {
-                messages.add(item);
-                continue;
-            }
-            if (item.pick() != null) {
-                giveAgain(
-                        item.message(), item.pick(), item.ticket(), item.pick().getHops());
-            } else if (item.onGone() != null) {
-                item.onGone().run();
-            }
-            item.settle();
-        }
-        if (!messages.isEmpty()) {
-            // numbers begin anywhere and may run over
-            long any = messages.get(0).message().number();
-            messages.sort(Comparator.comparingLong(item -> item.message().number() - any));
-        }
-        return messages;
-    }
-
-    /** Gives a message to those who were to have it from another node, here and on nodes that have come to an index. */
-    private void sendAgain(Outgoing item, long goneAt, long index, Collection<NodeRef> nodes) {
-        long routedAt = item.index();
-        delivery.deliverOwed(item.message(), goneAt, routedAt);
-        byte[] again = Items.adopted(item.message(), Math.max(0, goneAt), routedAt, index);
-        for (NodeRef peer : nodes) {
-            lanes.add(peer, again, index, item.message(), item.ticket());
         }
     }
 

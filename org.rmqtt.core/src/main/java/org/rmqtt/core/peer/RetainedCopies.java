@@ -3,6 +3,7 @@ package org.rmqtt.core.peer;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -18,11 +19,13 @@ public final class RetainedCopies {
     private static final long MAX_AHEAD_MILLIS = 60_000;
     private static final int COUNTER_BITS = 16;
 
+    private final Environment env;
     private final RetainedMessages retained;
     private final Counters counters;
 
     /** Those of this node. */
-    public RetainedCopies(RetainedMessages retained, Counters counters) {
+    public RetainedCopies(Environment env, RetainedMessages retained, Counters counters) {
+        this.env = env;
         this.retained = retained;
         this.counters = counters;
     }
@@ -47,7 +50,7 @@ public final class RetainedCopies {
 
     /** Takes in a change of another node; {@code taken} gets its message if that is retained from now on. */
     public void merge(RetainedProto proto, Consumer<Message> taken) {
-        if ((proto.getVersionTime() >>> COUNTER_BITS) > System.currentTimeMillis() + MAX_AHEAD_MILLIS) {
+        if ((proto.getVersionTime() >>> COUNTER_BITS) > env.currentTimeMillis() + MAX_AHEAD_MILLIS) {
             counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
             LOG.warn(
                     "the retained message of {} from node {} is refused: its clock is more than a minute ahead",

@@ -3,9 +3,9 @@ package org.rmqtt.core.plugin;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counters;
 
@@ -26,21 +26,12 @@ public final class Events implements AutoCloseable {
     private volatile ListenerQueue[] current = {};
     private volatile long wanted;
 
-    /** No listeners yet, with the usual share of the heap for what waits for them. */
-    public Events(Counters counters, Hooks hooks) {
-        this(counters, hooks, MemoryBudget.ofHeap());
-    }
-
     /** No listeners yet; what waits for them takes from a budget. */
-    public Events(Counters counters, Hooks hooks, MemoryBudget budget) {
+    public Events(Environment env, Counters counters, Hooks hooks, MemoryBudget budget) {
         this.budget = budget;
         this.counters = counters;
         this.hooks = hooks;
-        this.executor = Executors.newFixedThreadPool(THREADS, task -> {
-            Thread thread = new Thread(task, "rmqtt-events");
-            thread.setDaemon(true);
-            return thread;
-        });
+        this.executor = env.newExecutor("rmqtt-events", THREADS);
     }
 
     /** Whether any listener wants events of this type. */

@@ -1,6 +1,5 @@
 package org.rmqtt.core.plugin;
 
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -22,6 +21,7 @@ import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 /** Takes the hooks of plug-ins from the service registry. */
 @Component(
@@ -94,8 +94,7 @@ public final class HookRegistrar {
         }
         services.standIn(reference, standIn);
         if (framework.getState() != Bundle.STOPPING) {
-            CompletableFuture.delayedExecutor(STAND_IN_SECONDS, TimeUnit.SECONDS, Runnable::run)
-                    .execute(removal);
+            SystemEnvironment.INSTANCE.schedule(removal, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
         }
     }
 

@@ -13,6 +13,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.topic.DirectTopics;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class Hooks {
     private static final Logger LOG = LoggerFactory.getLogger(Hooks.class);
 
+    private final Environment env;
     private final Counters counters;
     private final Ranked<Authenticator> authenticators = new Ranked<>();
     private final Ranked<Authorizer> authorizers = new Ranked<>();
@@ -37,7 +39,8 @@ public final class Hooks {
     private volatile Runnable onAccessChanged = () -> {};
 
     /** No hooks yet. */
-    public Hooks(Counters counters) {
+    public Hooks(Environment env, Counters counters) {
+        this.env = env;
         this.counters = counters;
     }
 
@@ -184,7 +187,7 @@ public final class Hooks {
     /** A plug-in has thrown: it is counted, and logged at most once in ten seconds for each plug-in. */
     public void failed(String plugin, Throwable failure) {
         counters.add(Counter.PLUGIN_FAILURE);
-        long now = System.nanoTime();
+        long now = env.nanoTime();
         Long last = lastLogged.get(plugin);
         if (last == null || now - last > 10_000_000_000L) {
             lastLogged.put(plugin, now);

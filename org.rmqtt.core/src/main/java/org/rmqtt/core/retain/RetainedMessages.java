@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 
 /**
@@ -20,6 +21,7 @@ public final class RetainedMessages {
     /** How long a removal is remembered: one hour. */
     public static final long REMEMBERED_MILLIS = 3_600_000;
 
+    private final Environment env;
     private final MemoryBudget budget;
     private final RetainedTree trie;
     /** Messages of other nodes that are one too many here, without their payloads. */
@@ -43,13 +45,9 @@ public final class RetainedMessages {
 
     private volatile Consumer<Throwable> onStoreFailure = failure -> {};
 
-    /** None yet, with the usual share of the heap. */
-    public RetainedMessages() {
-        this(MemoryBudget.ofHeap());
-    }
-
     /** None yet; they take from a budget. */
-    public RetainedMessages(MemoryBudget budget) {
+    public RetainedMessages(Environment env, MemoryBudget budget) {
+        this.env = env;
         this.budget = budget;
         this.trie = new RetainedTree(budget);
     }
@@ -186,7 +184,7 @@ public final class RetainedMessages {
                 return;
             }
             trie.put(message);
-            if (System.currentTimeMillis() - message.createdMillis() > REMEMBERED_MILLIS) {
+            if (env.currentTimeMillis() - message.createdMillis() > REMEMBERED_MILLIS) {
                 doubtful.add(message.topic());
             } else if (versions != null) {
                 versions.put(message.topic(), versionOf(message));
@@ -379,7 +377,7 @@ public final class RetainedMessages {
     private void changed(String topic, boolean removed) {
         doubtful.remove(topic);
         if (versions != null) {
-            know(topic, versions.next(ownNode, removed, System.currentTimeMillis()));
+            know(topic, versions.next(ownNode, removed, env.currentTimeMillis()));
             onChange.accept(topic);
         }
     }

@@ -26,14 +26,6 @@ public interface LocalSubscribers {
      */
     void gatherOn(int loop, long turn, Message message, List<LocalClient> firsts, RoutingTable table, long index);
 
-    /**
-     * Lets those subscribers of one loop gather that are to have a message of a node that died.
-     *
-     * @param goneAt as in {@link LocalClient#isOwed}
-     * @param routedAt as in {@link LocalClient#isOwed}
-     */
-    void gatherOwedOn(int loop, long turn, Message message, List<LocalClient> firsts, long goneAt, long routedAt);
-
     /** Delivers a retained message to those subscribers of one loop that subscribed after an index. */
     void deliverRetainedOn(int loop, Message message, long after);
 

@@ -92,7 +92,7 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
 
     /** As {@link #deliverOn}, with frames that others share; null if it is alone. */
     void giveOn(int loop, long turn, Message message, SharedFrames shared, RoutingTable table, long index) {
-        if (isOn(loop) && client.takes(RoutingTable.since(table, index), turn)) {
+        if (isOn(loop) && client.takes(RoutingTable.since(table, index))) {
             client.deliver(message, this, shared);
         }
     }
@@ -100,18 +100,7 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
     @Override
     public void gatherOn(
             int loop, long turn, Message message, List<LocalClient> firsts, RoutingTable table, long index) {
-        if (isOn(loop) && client.takes(RoutingTable.since(table, index), turn) && client.gather(turn, message, this)) {
-            firsts.add(client);
-        }
-    }
-
-    @Override
-    public void gatherOwedOn(
-            int loop, long turn, Message message, List<LocalClient> firsts, long goneAt, long routedAt) {
-        if (isOn(loop)
-                && client.isOwed(goneAt, routedAt)
-                && client.takes(Long.MAX_VALUE, turn)
-                && client.gather(turn, message, this)) {
+        if (isOn(loop) && client.takes(RoutingTable.since(table, index)) && client.gather(turn, message, this)) {
             firsts.add(client);
         }
     }

@@ -70,18 +70,6 @@ final class LoopLists implements LocalSubscribers {
     }
 
     @Override
-    public void gatherOwedOn(
-            int loop, long turn, Message message, List<LocalClient> firsts, long goneAt, long routedAt) {
-        LocalSubscription[] slots = slots(loop);
-        for (int i = 0; i < slots.length; i++) {
-            LocalSubscription subscription = SubscriberList.at(slots, i);
-            if (subscription != null) {
-                subscription.gatherOwedOn(loop, turn, message, firsts, goneAt, routedAt);
-            }
-        }
-    }
-
-    @Override
     public void deliverRetainedOn(int loop, Message message, long after) {
         LocalSubscription[] slots = slots(loop);
         for (int i = 0; i < slots.length; i++) {

@@ -6,7 +6,6 @@ import java.util.function.Function;
 public final class Routing {
     private volatile RoutingTable current;
     private volatile Function<String, LocalClient> relays = clientId -> null;
-    private final Departures departures = new Departures();
 
     /** Begins with a table. */
     public Routing(RoutingTable first) {
@@ -22,11 +21,6 @@ public final class Routing {
     public void replace(RoutingTable next) {
         next.relayBy(relays);
         current = next;
-    }
-
-    /** The clients that are leaving this node. */
-    public Departures departures() {
-        return departures;
     }
 
     /** As {@link RoutingTable#relayBy}, for all tables. */

@@ -334,7 +334,7 @@ public final class RoutingTable implements StateObserver {
     }
 
     @Override
-    public void moved(ClientRecord client, Command.NodeRef oldOwner, boolean handover) {
+    public void moved(ClientRecord client, Command.NodeRef oldOwner) {
         startMoving();
         if (client.owner().id() == ownNode && oldOwner.id() != ownNode) {
             lastGain = applying;

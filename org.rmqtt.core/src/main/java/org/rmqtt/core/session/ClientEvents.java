@@ -53,7 +53,8 @@ public final class ClientEvents {
         if (wants(EventType.CONNECT_RECEIVED)) {
             emit(
                     EventType.CONNECT_RECEIVED,
-                    new BrokerEvent.ConnectReceived(client, handshake(connect), System.currentTimeMillis()));
+                    new BrokerEvent.ConnectReceived(
+                            client, handshake(connect), services.env().currentTimeMillis()));
         }
     }
 
@@ -68,7 +69,7 @@ public final class ClientEvents {
     public void connected(ClientInfo client, Connect connect, boolean sessionPresent) {
         counters.add(Counter.CONNECTED);
         counters.add(sessionPresent ? Counter.SESSION_RESUMED : Counter.SESSION_CREATED);
-        long now = System.currentTimeMillis();
+        long now = services.env().currentTimeMillis();
         if (!sessionPresent && wants(EventType.SESSION_CREATED)) {
             emit(EventType.SESSION_CREATED, new BrokerEvent.SessionCreated(client, now));
         }
@@ -85,7 +86,11 @@ public final class ClientEvents {
             emit(
                     EventType.CONNECT_REFUSED,
                     new BrokerEvent.ConnectRefused(
-                            client, handshake(connect), reason, detail, System.currentTimeMillis()));
+                            client,
+                            handshake(connect),
+                            reason,
+                            detail,
+                            services.env().currentTimeMillis()));
         }
     }
 
@@ -95,7 +100,8 @@ public final class ClientEvents {
         if (wants(EventType.CLIENT_DISCONNECTED)) {
             emit(
                     EventType.CLIENT_DISCONNECTED,
-                    new BrokerEvent.ClientDisconnected(client, reason, detail, System.currentTimeMillis()));
+                    new BrokerEvent.ClientDisconnected(
+                            client, reason, detail, services.env().currentTimeMillis()));
         }
     }
 
@@ -105,7 +111,10 @@ public final class ClientEvents {
             emit(
                     EventType.SESSION_TERMINATED,
                     new BrokerEvent.SessionTerminated(
-                            session.clientId(), session.client(), why, System.currentTimeMillis()));
+                            session.clientId(),
+                            session.client(),
+                            why,
+                            services.env().currentTimeMillis()));
         }
     }
 
@@ -115,7 +124,7 @@ public final class ClientEvents {
     public void subscribeReceived(ClientInfo client, List<Subscribe.Entry> entries) {
         counters.add(Counter.SUBSCRIBE);
         if (wants(EventType.SUBSCRIBE_RECEIVED)) {
-            long now = System.currentTimeMillis();
+            long now = services.env().currentTimeMillis();
             entries.forEach(entry -> emit(
                     EventType.SUBSCRIBE_RECEIVED,
                     new BrokerEvent.SubscribeReceived(client, entry.filter(), entry.options(), now)));
@@ -128,7 +137,8 @@ public final class ClientEvents {
         if (wants(EventType.SESSION_SUBSCRIBED)) {
             emit(
                     EventType.SESSION_SUBSCRIBED,
-                    new BrokerEvent.SessionSubscribed(client, filter, options, System.currentTimeMillis()));
+                    new BrokerEvent.SessionSubscribed(
+                            client, filter, options, services.env().currentTimeMillis()));
         }
     }
 
@@ -136,7 +146,7 @@ public final class ClientEvents {
     public void unsubscribeReceived(ClientInfo client, Iterable<String> filters) {
         counters.add(Counter.UNSUBSCRIBE);
         if (wants(EventType.UNSUBSCRIBE_RECEIVED)) {
-            long now = System.currentTimeMillis();
+            long now = services.env().currentTimeMillis();
             filters.forEach(filter ->
                     emit(EventType.UNSUBSCRIBE_RECEIVED, new BrokerEvent.UnsubscribeReceived(client, filter, now)));
         }
@@ -148,7 +158,8 @@ public final class ClientEvents {
         if (wants(EventType.SESSION_UNSUBSCRIBED)) {
             emit(
                     EventType.SESSION_UNSUBSCRIBED,
-                    new BrokerEvent.SessionUnsubscribed(client, filter, System.currentTimeMillis()));
+                    new BrokerEvent.SessionUnsubscribed(
+                            client, filter, services.env().currentTimeMillis()));
         }
     }
 
@@ -157,7 +168,8 @@ public final class ClientEvents {
         if (wants(EventType.ACCESS_DENIED)) {
             emit(
                     EventType.ACCESS_DENIED,
-                    new BrokerEvent.AccessDenied(client, action, topic, reason, System.currentTimeMillis()));
+                    new BrokerEvent.AccessDenied(
+                            client, action, topic, reason, services.env().currentTimeMillis()));
         }
     }
 
@@ -191,7 +203,7 @@ public final class ClientEvents {
                             qos,
                             retain,
                             packetId,
-                            System.currentTimeMillis()));
+                            services.env().currentTimeMillis()));
         }
     }
 
@@ -206,7 +218,7 @@ public final class ClientEvents {
                             inflight.qos,
                             inflight.retain,
                             inflight.packetId,
-                            System.currentTimeMillis()));
+                            services.env().currentTimeMillis()));
         }
     }
 
@@ -220,14 +232,14 @@ public final class ClientEvents {
                             session.client(),
                             DirectTopics.shown(message),
                             qos,
-                            System.currentTimeMillis()));
+                            services.env().currentTimeMillis()));
         }
     }
 
     /** There was no memory for a message; to its client that is a full queue. */
     void droppedForMemory(Session session, Message message) {
         session.context().delivery().memory().budget().notices().dropped(session.clientId());
-        session.drops().add(DropReason.QUEUE_FULL, 1);
+        session.drops().add(DropReason.QUEUE_FULL, 1, services.env().currentTimeMillis());
         emitDropped(session, message, DropReason.QUEUE_FULL);
     }
 
@@ -244,7 +256,7 @@ public final class ClientEvents {
         if (isLoss && !session.drops().isLogged() && session.outbound().feed() == null) {
             logFirstDrop(session, reason);
         }
-        session.drops().add(reason, count);
+        session.drops().add(reason, count, services.env().currentTimeMillis());
         counters.add(
                 switch (reason) {
                     case QUEUE_FULL -> Counter.DROPPED_QUEUE_FULL;
@@ -265,7 +277,7 @@ public final class ClientEvents {
                     default ->
                         "the limit is max_mqueue_len = " + session.outbound().maxQueued();
                 };
-        long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime());
+        long second = TimeUnit.NANOSECONDS.toSeconds(services.env().nanoTime());
         linesLogged = second == loggedSecond ? linesLogged : 0;
         loggedSecond = second;
         if (linesLogged < MAX_LINES_PER_SECOND) {
@@ -296,7 +308,7 @@ public final class ClientEvents {
                             session.client(),
                             DirectTopics.shown(message),
                             reason,
-                            System.currentTimeMillis()));
+                            services.env().currentTimeMillis()));
         }
     }
 }

@@ -4,16 +4,14 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.copies.CopiedShelf;
-import org.rmqtt.core.journal.Kept;
+import org.rmqtt.core.inbox.EvictedQueue;
+import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.core.journal.SessionShelf;
 import org.rmqtt.core.memory.LoopMemory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,7 +40,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** What comes behind the first messages. */
     private static final class Far {
-        SessionShelf shelf;
+        EvictedQueue shelf;
         WaitingLine late;
         Reading reading;
         final Portion portion = new Portion();
@@ -52,7 +50,7 @@ final class ClientQueue implements Iterable<Queued> {
         /** What comes next when something has been read. */
         Runnable whenRead;
 
-        Far(SessionShelf shelf, WaitingLine late) {
+        Far(EvictedQueue shelf, WaitingLine late) {
             this.shelf = shelf;
             this.late = late;
         }
@@ -79,7 +77,7 @@ final class ClientQueue implements Iterable<Queued> {
         int dropped;
 
         /** Takes them if the queue is not there any more. */
-        Consumer<List<? extends Kept>> heir;
+        Consumer<List<InboxEntry>> heir;
 
         Reading(int count) {
             this.count = count;
@@ -98,7 +96,7 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     private LoopJournal journal() {
-        return outbound.session().context().delivery().keeping().journal();
+        return outbound.session().context().delivery().persistence().journal();
     }
 
     boolean isEmpty() {
@@ -142,7 +140,8 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
-        if (size() - (entry.kept() == null ? 0 : outbound.unusedWindow()) >= outbound.maxQueued()) {
+        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow())
+                >= outbound.maxQueued()) {
             if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
@@ -162,7 +161,7 @@ final class ClientQueue implements Iterable<Queued> {
         while (!memory.admits(entry.message())) {
             if (!leaveOne()) {
                 // what is not kept yet will be soon, and its publisher waits for that
-                boolean isKeptSoon = entry.kept() != null && (mayLeave() || !isForJournal);
+                boolean isKeptSoon = entry.stored() != null && (mayLeave() || !isForJournal);
                 return isKeptSoon || last().makeRoomFor(entry);
             }
         }
@@ -175,7 +174,7 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
-    void put(SessionShelf shelf) {
+    void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
     }
 
@@ -201,7 +200,7 @@ final class ClientQueue implements Iterable<Queued> {
             far.reading.dropped++;
         } else {
             far.bytes -= far.bytes / far.unread();
-            far.shelf.drop(1, journal());
+            far.shelf.drop(1);
             outbound.droppedUnread(1);
         }
     }
@@ -220,7 +219,7 @@ final class ClientQueue implements Iterable<Queued> {
                 continue;
             }
             WaitingLine line = near.isEmpty() ? last() : near;
-            if (line.isEmpty() || mayLeave() && line.peek().kept() != null) {
+            if (line.isEmpty() || mayLeave() && line.peek().stored() != null) {
                 // the journal has it soon
                 return;
             }
@@ -240,20 +239,20 @@ final class ClientQueue implements Iterable<Queued> {
      */
     void leaveLate(boolean mayDrop) {
         if (mayLeave()) {
-            far = far == null ? new Far(outbound.session().records().shelf(), new WaitingLine(outbound)) : far;
+            far = far == null ? new Far(new EvictedQueue(outbound.session().inbox()), new WaitingLine(outbound)) : far;
             if (mayDrop) {
                 leave(far.late, false);
             }
             boolean goesOn = true;
             for (int i = 0; i < LEFT_AT_ONCE && goesOn && !far.late.isEmpty(); i++) {
-                goesOn = far.late.peek().kept() != null && leave(far.late, false);
+                goesOn = far.late.peek().stored() != null && leave(far.late, false);
             }
         }
     }
 
     /** Whether the journal has messages of this session, and may be the only one that has. */
     private boolean mayLeave() {
-        return isForJournal && outbound.session().records().mayLeave();
+        return isForJournal && outbound.session().inbox().mayEvict();
     }
 
     /** Leaves a message to the journal; false if there is none that it has. */
@@ -267,7 +266,7 @@ final class ClientQueue implements Iterable<Queued> {
             while (near.size() < FIRST) {
                 near.put(all.take());
             }
-            far = new Far(outbound.session().records().shelf(), all);
+            far = new Far(new EvictedQueue(outbound.session().inbox()), all);
         }
         return far != null && leave(far.late, false) || leaveFirst();
     }
@@ -276,7 +275,7 @@ final class ClientQueue implements Iterable<Queued> {
         if (near.isEmpty() || far != null && far.reading != null) {
             return false;
         }
-        far = far == null ? new Far(outbound.session().records().shelf(), new WaitingLine(outbound)) : far;
+        far = far == null ? new Far(new EvictedQueue(outbound.session().inbox()), new WaitingLine(outbound)) : far;
         return leave(near, true);
     }
 
@@ -290,7 +289,7 @@ final class ClientQueue implements Iterable<Queued> {
         if (entry == null) {
             return false;
         }
-        boolean isLeft = entry.kept() != null && far.shelf.put(entry.kept(), isNext);
+        boolean isLeft = entry.stored() != null && far.shelf.add(entry.stored(), isNext);
         boolean isLost = entry.qos() == QoS.AT_MOST_ONCE;
         if (!isLeft && !isLost) {
             return false;
@@ -328,13 +327,13 @@ final class ClientQueue implements Iterable<Queued> {
     private boolean read() {
         Far from = far;
         Journal journal = journal().node().current();
-        int count = Math.min(from.portion.count(), from.shelf.readable());
+        int count = Math.min(from.portion.count(), from.shelf.size());
         if (journal == null || count == 0) {
             return false;
         }
         Reading reading = new Reading(count);
         from.reading = reading;
-        from.shelf.read(count, journal, journal(), entries -> {
+        from.shelf.read(count, journal, entries -> {
             if (reading.heir == null) {
                 taken(from, reading, entries);
             } else {
@@ -345,18 +344,18 @@ final class ClientQueue implements Iterable<Queued> {
         return true;
     }
 
-    private void taken(Far from, Reading reading, List<? extends Kept> entries) {
+    private void taken(Far from, Reading reading, List<InboxEntry> entries) {
         from.reading = null;
         long bytes = 0;
         int dropped = reading.dropped;
-        for (Kept entry : entries) {
+        for (InboxEntry entry : entries) {
             bytes += LoopMemory.weigh(entry.message());
             from.bytes = Math.max(0, from.bytes - FeedQueue.bytesOf(entry.message()));
             if (dropped > 0) {
                 dropped--;
                 outbound.drop(Queued.of(entry), DropReason.QUEUE_FULL);
             } else {
-                near.put(Queued.of(outbound.session().records().own(entry)));
+                near.put(Queued.of(entry));
             }
         }
         if (entries.size() < reading.count) {
@@ -386,37 +385,12 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
-    /** The node has left its cluster, or has a journal again since: what only the copies had is kept for this node alone from now on. */
-    void moveUnread() {
-        if (!hasUnread()) {
-            return;
-        }
-        Far moved = far;
-        if (moved.shelf instanceof CopiedShelf) {
-            Session session = outbound.session();
-            moved.shelf = new MovingShelf(session.records(), session.context().turns(), journal(), moved.shelf, () -> {
-                moved.tellWaiting();
-                outbound.drain();
-            });
-        }
-        if (moved.shelf instanceof MovingShelf moving) {
-            moving.move();
-        }
-    }
-
     /** Calls back when nothing is being read. */
     void whenRead(Runnable done) {
-        if (far == null || far.reading == null && !far.shelf.isMoving()) {
+        if (far == null || far.reading == null) {
             done.run();
         } else {
             far.whenRead = done;
-        }
-    }
-
-    /** The journal is back after it had gone, as {@link SessionShelf#stay}. */
-    void stay(Journal journal, LongConsumer records) {
-        if (far != null) {
-            far.shelf.stay(journal, records);
         }
     }
 
@@ -429,8 +403,8 @@ final class ClientQueue implements Iterable<Queued> {
                     count,
                     outbound.session().clientId());
             outbound.droppedUnread(count);
-            far.shelf.lose();
-            far = new Far(outbound.session().records().shelf(), far.late);
+            far.shelf.drop(far.shelf.size());
+            far = new Far(new EvictedQueue(outbound.session().inbox()), far.late);
         }
     }
 
@@ -441,7 +415,7 @@ final class ClientQueue implements Iterable<Queued> {
         near.clear();
         if (far != null) {
             far.late.clear();
-            far.shelf.letGo();
+            far.shelf.forget();
             if (far.reading != null) {
                 far.reading.heir = entries -> {};
             }
@@ -459,7 +433,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Forgets all messages; the journal forgets those that only it has. */
     void clear() {
-        end(false, unread -> unread.kept().settle(), () -> {});
+        end(false, unread -> unread.stored().settle(), () -> {});
     }
 
     /**
@@ -485,15 +459,15 @@ final class ClientQueue implements Iterable<Queued> {
         }
         int count = left.unread();
         if (left.reading != null) {
-            left.reading.heir = entries -> entries.forEach(Kept::settle);
+            left.reading.heir = entries -> entries.forEach(InboxEntry::settle);
         }
-        left.shelf.drop(left.shelf.size(), journal());
+        left.shelf.drop(left.shelf.size());
         outbound.session().context().clientEvents().droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count);
         done.run();
     }
 
     private void readAll(Far left, Journal journal, Consumer<Queued> unread, Runnable done) {
-        Consumer<List<? extends Kept>> taker = entries -> {
+        Consumer<List<InboxEntry>> taker = entries -> {
             entries.forEach(entry -> unread.accept(Queued.of(entry)));
             readAll(left, journal, unread, done);
         };
@@ -502,10 +476,9 @@ final class ClientQueue implements Iterable<Queued> {
             left.reading = null;
         } else if (left.shelf.isEmpty()) {
             done.run();
-        } else if (left.shelf.readable() == 0) {
-            left.whenRead = () -> readAll(left, journal, unread, done);
+
         } else {
-            left.shelf.read(Math.min(left.portion.count(), left.shelf.readable()), journal, journal(), taker);
+            left.shelf.read(Math.min(left.portion.count(), left.shelf.size()), journal, taker);
         }
     }
 

@@ -3,6 +3,7 @@ package org.rmqtt.core.session;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.env.Environment;
 
 /** What sessions ask of a cluster, if there is one. Any thread. */
 public final class ClusterSide {
@@ -20,6 +21,7 @@ public final class ClusterSide {
     /** A node that has been without its cluster for so long is not just being updated. */
     private static final long LEFT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private final Environment env;
     private volatile Set<String> leftBehind = Set.of();
     private volatile long leftNanos;
     private volatile boolean subscribeAckAll;
@@ -27,6 +29,11 @@ public final class ClusterSide {
     private volatile Everywhere everywhere = Everywhere.HERE;
     private volatile Inboxes inboxes = Inboxes.NONE;
     private volatile SessionFetcher fetcher;
+
+    /** No cluster yet. */
+    public ClusterSide(Environment env) {
+        this.env = env;
+    }
 
     /**
      * Changes the settings.
@@ -59,11 +66,6 @@ public final class ClusterSide {
         return fetcher != null || subscribeAckAll && everywhere != Everywhere.HERE;
     }
 
-    /** How long an old owner waits for other nodes before it hands a session over all the same, milliseconds. */
-    public long handoverLimitMillis() {
-        return handoverMillis / 2;
-    }
-
     /** How long a CONNECT waits for the session of another node, milliseconds. */
     public long handoverMillis() {
         return handoverMillis;
@@ -77,13 +79,13 @@ public final class ClusterSide {
 
     /** This node has left its cluster, which has the sessions of these clients; none when it is back. */
     public void setLeftBehind(Set<String> clientIds) {
-        leftNanos = System.nanoTime();
+        leftNanos = env.nanoTime();
         leftBehind = clientIds;
     }
 
     /** Whether the cluster that this node has just left has a client's session: a new one here would take its place. */
     public boolean isLeftBehind(String clientId) {
-        return leftBehind.contains(clientId) && System.nanoTime() - leftNanos < LEFT_NANOS;
+        return leftBehind.contains(clientId) && env.nanoTime() - leftNanos < LEFT_NANOS;
     }
 
     /** This node is one of a broadcast cluster; with null, not any more. */

@@ -44,7 +44,7 @@ public final class EarlierMessages {
 
     private void release() {
         awaited--;
-        if (awaited == 0 && !session.transfer().isAwaited()) {
+        if (awaited == 0 && !session.residence().isRecovering()) {
             session.outbound().release();
         }
     }
@@ -73,9 +73,9 @@ public final class EarlierMessages {
         if (session.isEnded()) {
             return;
         }
-        long now = System.currentTimeMillis();
+        long now = session.context().env().currentTimeMillis();
         int[] ids = options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()};
-        Set<Long> live = session.outbound().heldBack();
+        Set<Long> live = session.outbound().heldNumbers();
         for (Message message : found) {
             boolean isOwn = options.noLocal()
                     && session.clientId().equals(message.origin().clientId());

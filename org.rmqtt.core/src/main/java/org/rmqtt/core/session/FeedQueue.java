@@ -57,7 +57,7 @@ public final class FeedQueue {
         }
         return node == 0
                 || node == message.origin().nodeId()
-                || !outbound.session().hasCopies();
+                || !outbound.session().isReplicated();
     }
 
     /** A message of QoS 0 pushes no other one out. */
@@ -96,7 +96,7 @@ public final class FeedQueue {
     boolean prune() {
         ClientQueue queue = outbound.queue();
         unwanted = Math.min(unwanted, queue.size());
-        long now = queue.isEmpty() ? 0 : System.currentTimeMillis();
+        long now = queue.isEmpty() ? 0 : outbound.session().context().env().currentTimeMillis();
         for (int i = 0; i < DROPS_IN_A_TURN; i++) {
             Queued head = queue.peek();
             if (head == null) {
@@ -129,7 +129,7 @@ public final class FeedQueue {
      */
     public long clear(int underWay) {
         unwanted = outbound.queued();
-        int sent = underWay + outbound.forgetSent();
+        int sent = underWay + outbound.inflightMessages().forgetAll();
         long count = (long) unwanted + sent;
         dropped += sent;
         outbound.drain();

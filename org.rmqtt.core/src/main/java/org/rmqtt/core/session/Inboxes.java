@@ -1,7 +1,6 @@
 package org.rmqtt.core.session;
 
 import java.util.List;
-import org.rmqtt.core.journal.Kept;
 
 /** Knows which sessions of this node have copies on other nodes. */
 public interface Inboxes {
@@ -24,16 +23,6 @@ public interface Inboxes {
 
     /** A client waits for what its session holds; any thread. */
     default void hurry(Session session) {}
-
-    /**
-     * A session is another node's from now on, and its copies may have a message or not: sends it there.
-     *
-     * @param taken called on the loop of the session when that node has it
-     * @return false if the session is over
-     */
-    default boolean follow(Session session, Kept message, Runnable taken) {
-        return false;
-    }
 
     /** The nodes that do not answer: what they have is not waited for when a client comes back here. */
     default List<Long> silentNodes() {

@@ -2,7 +2,7 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.journal.Kept;
+import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.routing.Share;
 
@@ -19,8 +19,8 @@ final class Inflight {
     /** What counts the memory of the message; null if nothing does. */
     LoopMemory.Holding holding;
 
-    /** What the journal has of it, or null if it is not kept over a restart. */
-    Kept kept;
+    /** Its entry in the inbox; null if it is not persisted. */
+    InboxEntry stored;
     /** PUBREC has come and is not kept yet: PUBREL waits for that. */
     boolean isReleasing;
 

@@ -1,12 +1,11 @@
 package org.rmqtt.core.session;
 
-import java.util.List;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Routed;
-import org.rmqtt.core.delivery.SharedPick;
-import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.inbox.LoopInboxes;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -18,7 +17,7 @@ public final class LoopContext {
     private final LoopDelivery delivery;
     private final Counters.Page counters;
     private final ClientEvents clientEvents;
-    private final Turns turns = new Turns();
+    private final LoopInboxes inboxes;
 
     /** The context of one loop. */
     public LoopContext(SessionServices services, SessionLoop loop, LoopDelivery delivery, Counters.Page counters) {
@@ -26,6 +25,7 @@ public final class LoopContext {
         this.loop = loop;
         this.delivery = delivery;
         this.counters = counters;
+        this.inboxes = new LoopInboxes(delivery, counters);
         this.clientEvents = new ClientEvents(services, counters);
     }
 
@@ -54,11 +54,6 @@ public final class LoopContext {
         return clientEvents;
     }
 
-    /** Who may write messages anew that are not in memory. */
-    Turns turns() {
-        return turns;
-    }
-
     /**
      * Retains and routes a message; on the loop.
      *
@@ -75,20 +70,20 @@ public final class LoopContext {
         return routed;
     }
 
-    /**
-     * The same for a will or a delayed message, which has its number.
-     *
-     * @param dropRecord drops what the journal has of it; called on the loop if records of sessions take its place in one write
-     */
-    public Routed routeKept(Message message, Runnable dropRecord) {
-        return delivery.keeping().inPlaceOf(message, dropRecord, () -> route(message, 0));
-    }
-
-    /** Retains a message and {@linkplain LoopDelivery#offer offers} it; on the loop. */
-    public Ticket offer(Message message, List<SharedPick> picked) {
+    /** Retains a message and {@linkplain LoopDelivery#routeAgain routes it again}; on the loop. */
+    public Routed routeAgain(Message message) {
         assert loop.isInside();
         retain(message);
-        return delivery.offer(message, picked);
+        return delivery.routeAgain(message);
+    }
+
+    LoopInboxes inboxes() {
+        return inboxes;
+    }
+
+    /** The environment of the node. */
+    public Environment env() {
+        return services.env();
     }
 
     private void retain(Message message) {

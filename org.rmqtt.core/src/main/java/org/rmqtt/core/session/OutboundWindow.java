@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
+import org.rmqtt.core.env.Environment;
 
 /**
  * The messages on their way to a client, by packet identifier: a ring in which an identifier's place is its low bits. It
@@ -83,9 +83,9 @@ final class OutboundWindow {
      * Begins somewhere, unless an identifier has been given. A client keeps those of unfinished QoS 2 messages and would take
      * new ones with them for repeats; whoever begins at 1 each time meets them soon.
      */
-    void beginAnywhere() {
+    void beginAnywhere(Environment env) {
         if (lastId == 0) {
-            lastId = 1 + ThreadLocalRandom.current().nextInt(IDS);
+            lastId = 1 + env.randomInt(IDS);
         }
     }
 

@@ -3,25 +3,30 @@ package org.rmqtt.core.session;
 import java.time.Duration;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.journal.Kept;
+import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.routing.Share;
 
 /**
- * A message that waits for its client, with everything its subscription said when it was routed.
+ * A message that waits for its client, with everything that its subscription said when it was routed.
  *
- * @param owedBy the dead node that had it for the client first; 0 if there was none
  * @param share the shared subscription by which it came, or null
- * @param kept what the journal has of it, or null if it is not kept over a restart
+ * @param stored its entry in the inbox; null if it is not persisted
  */
-record Queued(Message message, QoS qos, boolean retain, int[] subscriptionIds, long owedBy, Share share, Kept kept) {
-    /** A message that is not kept over a restart. */
-    Queued(Message message, QoS qos, boolean retain, int[] subscriptionIds, long owedBy, Share share) {
-        this(message, qos, retain, subscriptionIds, owedBy, share, null);
+record Queued(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share, InboxEntry stored) {
+    /** A message that is not persisted. */
+    Queued(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share) {
+        this(message, qos, retain, subscriptionIds, share, null);
     }
 
-    /** A message that is kept, of which no dead node has had anything. */
-    static Queued of(Kept kept) {
-        return new Queued(kept.message(), kept.qos(), kept.retain(), kept.subscriptionIds(), 0, kept.share(), kept);
+    static Queued of(InboxEntry entry) {
+        return new Queued(entry.message(), entry.qos(), entry.retain(), entry.subscriptionIds(), entry.share(), entry);
+    }
+
+    /** The message has been delivered or dropped. */
+    void settle() {
+        if (stored != null) {
+            stored.settle();
+        }
     }
 
     /**

@@ -11,6 +11,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 
 /**
@@ -39,6 +40,9 @@ final class RetainedDebt {
     private boolean leftToLive;
 
     private int waits;
+
+    /** A retained message may pass through the queue, which is then drained while this is sending. */
+    private boolean isSending;
 
     private record Missed(long number, QoS qos, int[] subscriptionIds) {}
 
@@ -88,9 +92,42 @@ final class RetainedDebt {
         return left;
     }
 
+    /** Sends as many messages as the client accepts; true when nothing is pending any more. */
+    boolean send() {
+        if (isSending) {
+            return false;
+        }
+        isSending = true;
+        try {
+            return sendAll() && isSettled();
+        } finally {
+            isSending = false;
+        }
+    }
+
+    private boolean sendAll() {
+        Outbound outbound = session.outbound();
+        for (Queued next = peek(); next != null; next = peek()) {
+            if (!outbound.mayWrite(next.qos()) || !outbound.takeToken()) {
+                return false;
+            }
+            sent();
+            session.context().counters().add(Counter.DELIVERED_RETAINED);
+            if (session.inbox().stores(next.qos())) {
+                outbound.accept(next.message(), next.qos(), true, next.subscriptionIds(), null, null);
+                if (!outbound.queue().isEmpty()) {
+                    return false;
+                }
+            } else {
+                outbound.write(next.message(), next.qos(), true, next.subscriptionIds(), null, null, null);
+            }
+        }
+        return true;
+    }
+
     /** What goes to the client next, and stays that until {@link #sent}; null if there is nothing now. */
     Queued peek() {
-        long now = System.currentTimeMillis();
+        long now = session.context().env().currentTimeMillis();
         for (RetainedReplay replay = replays.peek(); replay != null; replay = replays.peek()) {
             Queued next = replay.peek(now);
             if (next != null) {
@@ -106,7 +143,7 @@ final class RetainedDebt {
             if (message != null && message.number() != copy.number()) {
                 leftToLive = true;
             } else if (message != null && !message.isExpired(now)) {
-                return new Queued(message, copy.qos(), true, copy.subscriptionIds(), 0, null);
+                return new Queued(message, copy.qos(), true, copy.subscriptionIds(), null);
             }
         }
         return null;

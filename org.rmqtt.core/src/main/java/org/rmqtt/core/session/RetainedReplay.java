@@ -52,7 +52,7 @@ final class RetainedReplay {
             if (message != null && message.number() != numbers[next]) {
                 replaced = true;
             } else if (message != null && !message.isExpired(nowMillis)) {
-                return new Queued(message, granted.min(message.qos()), true, subscriptionIds, 0, null);
+                return new Queued(message, granted.min(message.qos()), true, subscriptionIds, null);
             }
         }
         return null;

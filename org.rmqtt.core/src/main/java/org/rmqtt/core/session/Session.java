@@ -1,7 +1,6 @@
 package org.rmqtt.core.session;
 
 import java.util.Arrays;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.rmqtt.api.broker.ClientView;
@@ -14,12 +13,16 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.copies.LedInbox;
-import org.rmqtt.core.copies.MessageNumbers;
-import org.rmqtt.core.copies.StoredRecord;
-import org.rmqtt.core.journal.Inbox;
-import org.rmqtt.core.journal.Kept;
-import org.rmqtt.core.journal.SessionShelf;
+import org.rmqtt.core.inbox.Inbox;
+import org.rmqtt.core.inbox.InboxLoader;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.inbox.RecoveredContent;
+import org.rmqtt.core.journal.LoopJournal;
+import org.rmqtt.core.journal.SessionNumbers;
+import org.rmqtt.core.replication.Replica;
+import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
@@ -34,26 +37,24 @@ public final class Session implements LocalClient {
     // lives as long as the session
     private final String clientId;
     private final LoopContext context;
-    private final NodeRecords records = new NodeRecords(this);
+    private final Inbox inbox;
     private final Outbound outbound;
     private final PacketIdSet unreleased = new PacketIdSet();
-    private final SessionTransfer transfer = new SessionTransfer(this);
+    private final SessionResidence residence;
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
     private SessionDrops drops;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
-    /** Null unless the shared state names copies of the inbox. */
-    private volatile CopiedRecords copied;
+    /** Null unless this node is the primary of a replicated inbox. */
+    private volatile ReplicaSet replicas;
 
     private long commandNumber;
     private int subscriptions;
     private volatile Leaving leaving;
-    private boolean ended;
-    private boolean isSurrendered;
-    private boolean hasLeft;
+
     private ClientInfo client;
-    private final int createdSeconds = nowSeconds();
+    private final int createdSeconds;
     private int connectedSeconds;
     private int disconnectedSeconds;
     private String disconnectedReason;
@@ -65,7 +66,7 @@ public final class Session implements LocalClient {
     private volatile SessionConnection connection;
 
     // lives for one turn of a message
-    private long takenTurn = -1;
+
     private long mergeTurn = -1;
     private QoS mergedQos;
     private boolean mergedRetain;
@@ -73,10 +74,22 @@ public final class Session implements LocalClient {
 
     /** A session without a connection, on a loop of its own choice. */
     public Session(String clientId, LoopContext context, long epoch) {
+        this(clientId, context, epoch, new SessionResidence(Residence.RESIDENT, 0));
+    }
+
+    private Session(String clientId, LoopContext context, long epoch, SessionResidence residence) {
         this.clientId = clientId;
         this.context = context;
         this.epoch = epoch;
+        this.residence = residence;
+        this.createdSeconds = nowSeconds();
+        this.inbox = new Inbox(context.inboxes(), residence.isRecovering());
         this.outbound = new Outbound(this);
+    }
+
+    /** A session whose content is to come from a replica, for a term that begins at a log index. */
+    public static Session recovering(String clientId, LoopContext context, long epoch, long term) {
+        return new Session(clientId, context, epoch, new SessionResidence(Residence.RECOVERING, term));
     }
 
     @Override
@@ -95,28 +108,18 @@ public final class Session implements LocalClient {
     }
 
     @Override
-    public boolean takes(long index, long turn) {
-        if (transfer.takes(index)) {
-            transfer.beginWaiting();
-            takenTurn = turn;
-            return true;
-        }
-        return false;
+    public boolean takes(long index) {
+        return residence.takes(index);
     }
 
-    @Override
-    public boolean isOwed(long goneAt, long routedAt) {
-        return transfer.isOwed(goneAt, routedAt);
+    /** Where the session is. */
+    public SessionResidence residence() {
+        return residence;
     }
 
-    /** Whether the client was found in the routing table for a message; on the loop. */
-    public boolean hasTaken(long turn) {
-        return takenTurn == turn;
-    }
-
-    /** What the session needs to move between nodes. */
+    /** Moves the content between the nodes of a broadcast cluster; on the loop. */
     public SessionTransfer transfer() {
-        return transfer;
+        return new SessionTransfer(this);
     }
 
     /** The epoch at which this node claimed the client. */
@@ -146,127 +149,111 @@ public final class Session implements LocalClient {
         outbound.bound(maxQueue);
     }
 
-    // ---- over a restart
+    // ---- the inbox
 
-    /**
-     * Brings back what the process before has kept of this session.
-     *
-     * @param inbox null if that is nothing
-     */
-    public void restore(Inbox inbox) {
+    /** Persists the session to the node's current journal, if there is one and the session outlives its connection. */
+    public void persist() {
         assert loop().isInside();
-        records.look();
-        if (inbox != null) {
-            records.restore(inbox);
-            outbound.restore(inbox.content(context.delivery().keeping().journal()));
-            SessionShelf shelf = inbox.shelf(context.delivery().memory());
-            if (shelf != null) {
-                outbound.restore(shelf, inbox.lastPacketId());
-            }
-        }
-    }
-
-    /** What the journal has is dropped; if the session is kept from now on, all that it holds is written anew. */
-    public void keepAll() {
-        assert loop().isInside();
-        if (copied != null) {
-            // the shared state says who keeps it
+        LoopJournal journal = context.delivery().persistence().journal();
+        if (isEnded() || residence.isRecovering()) {
             return;
         }
-        records.look();
-        if (records.concern(QoS.EXACTLY_ONCE)) {
-            records.keepUnreleased();
-            outbound.keepAll();
-        } else {
-            records.clear();
-            outbound.keepNothing();
+        long number = journal.node().sessionOf(clientId, epoch);
+        if (replicas != null) {
+            inbox.log().records().attach();
+            replicas.journalChanged();
+        } else if (number != SessionNumbers.NOT_KEPT && inbox.isPersistent()) {
+            inbox.log().records().assign(Owner.ofSession(number));
+        } else if (number != SessionNumbers.NOT_KEPT) {
+            open(InboxLog.committed(RecordSet.empty(journal.node(), Owner.ofSession(number)), journal));
+        } else if (inbox.isPersistent() && journal.node().isOn()) {
+            inbox.log().records().disown();
         }
     }
 
-    // ---- copies on other nodes
-
-    /** This node is the primary of the inbox, with all that the session holds now. */
-    public void lead(LedInbox inbox) {
-        assert loop().isInside();
-        copied = new CopiedRecords(this);
-        copied.begin(inbox);
-        unreleased.toList().forEach(copied::unreleased);
-        outbound.forgetIds();
-        outbound.keepAll();
-        records.clear();
-        outbound.drain();
+    private void open(InboxLog log) {
+        inbox.open(log);
+        unreleased.toList().forEach(packetId -> inbox.received().complete(packetId));
+        new OutboundContent(outbound).persistAll();
     }
 
-    /** The copies have what the session is to hold; until it comes, messages are only held. */
-    void awaitCopy() {
+    /** This node becomes the primary with what the session holds now; {@code log} is the session's own if it has one. */
+    public void lead(InboxLog log, ReplicaSet newReplicas) {
         assert loop().isInside();
-        outbound.forgetIds();
-        copied = new CopiedRecords(this);
-        records.clear();
-    }
-
-    /** What another copy has is here. */
-    public void restore(LedInbox inbox, List<StoredRecord> found) {
-        assert loop().isInside();
-        outbound.restore(copied.restore(inbox, found));
-        SessionShelf shelf = copied.takeShelf();
-        if (shelf != null) {
-            outbound.restore(shelf, copied.lastPacketId());
+        replicas = newReplicas;
+        outbound.inflightMessages().randomizePacketIds();
+        if (!inbox.isPersistent()) {
+            open(log);
         }
-        copied.takeOwed()
-                .forEach(owed ->
-                        outbound.replay(new RetainedReplay(context.services().retained(), owed)));
     }
 
-    /** The inbox of which this session is the primary; null if it has none, or if its content is awaited. */
-    public LedInbox inbox() {
-        return copied == null ? null : copied.inbox();
-    }
-
-    /** Whether the shared state names copies of the inbox; any thread. */
-    public boolean hasCopies() {
-        return copied != null || transfer.expectsCopy();
-    }
-
-    /** Whether this is the session of a primary whose term began at an index; any thread. */
-    public boolean isLedFrom(long term) {
-        CopiedRecords records = copied;
-        LedInbox inbox = records == null ? null : records.inbox();
-        return inbox != null && inbox.term() == term;
-    }
-
-    /** Another node is the primary: gives what the copies need, and holds nothing any more. */
-    public LedInbox surrender(String why) {
-        transfer.freeze(why);
-        isSurrendered = true;
-        ended = true;
-        if (earlier != null) {
-            earlier.end(Set.of());
-        }
-        LedInbox inbox = inbox();
-        outbound.surrender(inbox != null);
-        return inbox;
-    }
-
-    /** There is no cluster any more: the session is kept as any of this node. */
-    public void keepAlone() {
+    /**
+     * Continues with the records of a replica or of an earlier process.
+     *
+     * @param newReplicas null on a single node
+     */
+    public void restore(InboxLog log, InboxLoader loader, ReplicaSet newReplicas) {
         assert loop().isInside();
-        if (copied != null) {
-            // nobody brings any more what it may still wait for
-            transfer.arrived(Long.MAX_VALUE);
-            CopiedRecords before = copied;
-            copied = null;
-            records.look();
-            if (records.concern(QoS.EXACTLY_ONCE)) {
-                records.keepUnreleased();
-                outbound.keepAll();
-            } else {
-                outbound.keepNothing();
-            }
-            before.clear();
-            // what waited for its copies waits no more
-            outbound.drain();
+        replicas = newReplicas;
+        RecoveredContent content = inbox.open(log, loader);
+        inbox.received().packetIds().forEach(unreleased::add);
+        new OutboundContent(outbound).restore(content);
+        if (residence.isRecovering()) {
+            outbound.inflightMessages().randomizePacketIds();
+            residence.moveTo(Residence.RESIDENT, loop());
+            outbound.release();
         }
+    }
+
+    /** Runs an action when the session is no longer recovering; its recovery is moved to the front of the queue. */
+    public void whenRecovered(Runnable action) {
+        assert loop().isInside() && residence.isRecovering();
+        residence.whenRecovered(action);
+        context.services().cluster().inboxes().hurry(this);
+    }
+
+    /** The followers; null unless this node is the primary and has the content. Any thread. */
+    public ReplicaSet replicas() {
+        return replicas;
+    }
+
+    /** Whether the shared state names replicas of the inbox; any thread. */
+    public boolean isReplicated() {
+        return residence.isRecovering() || replicas != null;
+    }
+
+    /** Another node is the primary: returns the content as a replica, or null if there is none. */
+    public Replica surrender(String why) {
+        assert loop().isInside();
+        if (isEnded()) {
+            return null;
+        }
+        if (replicas == null) {
+            // whoever has sent the held messages sends them to the new primary too
+            disconnect(why);
+            empty(Residence.SURRENDERED);
+            return null;
+        }
+        disconnect(why);
+        leave(Residence.SURRENDERED);
+        new OutboundContent(outbound).surrender();
+        inbox.leave();
+        return replicas.surrender();
+    }
+
+    /** The node has left its cluster: the inbox continues with one replica. */
+    public void goOnAlone() {
+        assert loop().isInside();
+        if (residence.isRecovering()) {
+            LoopJournal journal = context.delivery().persistence().journal();
+            inbox.open(InboxLog.committed(new RecordSet(journal.node()), journal));
+            residence.moveTo(Residence.RESIDENT, loop());
+            outbound.release();
+        } else if (replicas != null && !isEnded()) {
+            replicas = null;
+            inbox.log().replicateTo(null);
+        }
+        persist();
     }
 
     /** What the session shares with others of its loop. */
@@ -279,9 +266,9 @@ public final class Session implements LocalClient {
         return outbound;
     }
 
-    /** What the session has in the journal of this node. */
-    public SessionRecords records() {
-        return copied == null ? records : copied;
+    /** What the session persists. */
+    public Inbox inbox() {
+        return inbox;
     }
 
     /** The messages of QoS 2 that the client has sent and not released. */
@@ -327,7 +314,7 @@ public final class Session implements LocalClient {
 
     /** Whether the session is over. */
     public boolean isEnded() {
-        return ended;
+        return residence.state().isFinal();
     }
 
     /** The client as it connected last, or null before its first CONNACK. */
@@ -345,14 +332,14 @@ public final class Session implements LocalClient {
         client = now;
     }
 
-    private static int nowSeconds() {
-        return (int) (System.currentTimeMillis() / 1000);
+    private int nowSeconds() {
+        return (int) (context.env().currentTimeMillis() / 1000);
     }
 
     /** What an operator sees of the session; null once it has ended or before its first CONNACK. */
     ClientView view() {
         SessionConnection current = connection;
-        if (ended || client == null) {
+        if (isEnded() || client == null) {
             return null;
         }
         long expirySeconds = leaving == null ? 0 : leaving.expirySeconds();
@@ -383,7 +370,7 @@ public final class Session implements LocalClient {
     }
 
     Optional<DropView> dropView() {
-        return drops == null || ended ? Optional.empty() : Optional.of(drops.view(clientId));
+        return drops == null || isEnded() ? Optional.empty() : Optional.of(drops.view(clientId));
     }
 
     private static long millis(int seconds) {
@@ -431,10 +418,12 @@ public final class Session implements LocalClient {
     public void deliver(Message message, LocalSubscription subscription, SharedFrames shared) {
         assert loop().isInside();
         SubscriptionOptions options = subscription.options();
-        if (hasLeft && DirectTopics.is(message.topic())) {
+        if (residence.state() == Residence.TRANSFERRED && DirectTopics.is(message.topic())) {
             context.loop().execute(() -> context.delivery().route(message));
         }
-        if (ended || options.noLocal() && clientId.equals(message.origin().clientId()) || isRepeated(message, null)) {
+        if (isEnded()
+                || options.noLocal() && clientId.equals(message.origin().clientId())
+                || !isNew(message, null, false)) {
             return;
         }
         outbound.accept(
@@ -449,22 +438,18 @@ public final class Session implements LocalClient {
     @Override
     public void deliverShared(Message message, LocalSubscription subscription, Share share) {
         assert loop().isInside();
-        transfer.beginWaiting();
+
         SubscriptionOptions options = subscription.options();
         QoS qos = options.qos().min(message.qos());
         boolean retain = options.retainAsPublished() && message.retain();
         int[] ids = ids(options.subscriptionId());
-        if (ended) {
-            if (isSurrendered && share.kept() == 0) {
-                // whoever has picked the member lets the message follow it
-                return;
+        if (isEnded()) {
+            // the sender lets the message follow a surrendered session; any other was picked before everybody knew of
+            // its end
+            if (residence.state() != Residence.SURRENDERED || share.kept() != 0) {
+                context.loop().execute(() -> SharedCopies.passOn(this, message, message.qos(), share));
             }
-            // the member was picked before everybody knew that it is gone
-            Kept held = !isSurrendered || copied == null || qos == QoS.AT_MOST_ONCE
-                    ? null
-                    : copied.hold(message, qos, retain, ids, share);
-            context.loop().execute(() -> outbound.passOn(message, held, share));
-        } else if (isRepeated(message, share)) {
+        } else if (!isNew(message, share, false)) {
             SharedCopies.settled(this, share);
         } else {
             outbound.accept(message, qos, retain, ids, null, share);
@@ -475,7 +460,7 @@ public final class Session implements LocalClient {
     public void deliverRetained(Message message, LocalSubscription subscription) {
         assert loop().isInside();
         SubscriptionOptions options = subscription.options();
-        if (!ended && options.retainHandling() != 2) {
+        if (!isEnded() && options.retainHandling() != 2) {
             outbound.accept(message, options.qos().min(message.qos()), true, ids(options.subscriptionId()), null, null);
         }
     }
@@ -487,7 +472,7 @@ public final class Session implements LocalClient {
     @Override
     public boolean gather(long turn, Message message, LocalSubscription subscription) {
         SubscriptionOptions options = subscription.options();
-        if (ended || options.noLocal() && clientId.equals(message.origin().clientId())) {
+        if (isEnded() || options.noLocal() && clientId.equals(message.origin().clientId())) {
             return false;
         }
         boolean first = mergeTurn != turn;
@@ -515,24 +500,12 @@ public final class Session implements LocalClient {
         return grown;
     }
 
-    /**
-     * A node that dies, leaves or is cut off may have sent a will that another one sends, too. And a publisher may have brought a QoS 2
-     * message to another node while the one before stood still.
-     */
-    private boolean isRepeated(Message message, Share share) {
-        boolean isRepeated = MessageNumbers.isOnce(message) && records().hasTaken(message, share);
-        if (isRepeated) {
-            records().awaitTaken(message);
-        }
-        return isRepeated;
-    }
-
     @Override
     public void deliverMerged(Message message, SharedFrames shared) {
         assert loop().isInside();
         int[] ids = mergedIds;
         mergedIds = null;
-        if (isRepeated(message, null)) {
+        if (!isNew(message, null, false)) {
             return;
         }
         outbound.accept(
@@ -544,37 +517,23 @@ public final class Session implements LocalClient {
                 null);
     }
 
-    @Override
-    public void deliverOwed(Message message) {
+    /** A message that follows the client, because its previous node has not acknowledged it; {@code share} may be null. */
+    public void deliverFollowing(Message message, QoS qos, boolean retain, int[] ids, Share share) {
         assert loop().isInside();
-        int[] ids = mergedIds;
-        mergedIds = null;
-        // what is offered to everybody is for a session with copies only if that can tell a repeat: the rest follows it
-        // by name
-        if (!hasCopies() || MessageNumbers.isOnce(message)) {
-            deliverOwed(message, mergedQos.min(message.qos()), mergedRetain && message.retain(), ids, null);
+        if (!isEnded() && isNew(message, share, true)) {
+            outbound.accept(message, qos, retain, ids, null, share);
         }
     }
 
-    /**
-     * A message that the client's node before has not acknowledged.
-     *
-     * @param share the shared subscription by which it has come there, or null
-     */
-    public void deliverOwed(Message message, QoS qos, boolean retain, int[] ids, Share share) {
-        assert loop().isInside();
-        transfer.beginWaiting();
-        if (ended || !transfer.isNew(message)) {
-            return;
+    /** Applies the duplicate filter; a recovering session does that when it releases the messages that it holds. */
+    private boolean isNew(Message message, Share share, boolean mayRepeat) {
+        if (residence.isRecovering() || inbox.admit(message, share, mayRepeat)) {
+            return true;
         }
-        if (records().hasTaken(message, share)) {
-            records().awaitTaken(message);
-        } else {
-            if (!transfer.isAwaited()) {
-                records().bring(message, share);
-            }
-            outbound.acceptOwed(message, qos, retain, ids, share, transfer.adoptedFrom());
+        if (inbox.stores(message.qos())) {
+            inbox.settleDuplicate(inbox.hold(message, message.qos(), false, null, null));
         }
+        return false;
     }
 
     // ---- the connection comes and goes
@@ -593,8 +552,8 @@ public final class Session implements LocalClient {
     public void attach(
             SessionConnection newConnection, ClientInfo newClient, Connect connect, boolean present, int keepAlive) {
         assert loop().isInside();
-        if (copied == null && !context.services().cluster().inboxes().begin(this)) {
-            records.look();
+        if (replicas == null && !context.services().cluster().inboxes().begin(this)) {
+            persist();
         }
         connection = newConnection;
         client = newClient;
@@ -605,30 +564,43 @@ public final class Session implements LocalClient {
     }
 
     /** The connection, which is not the session's any more, or null. */
-    SessionConnection letGo() {
+    private SessionConnection letGo() {
         SessionConnection old = connection;
         connection = null;
         outbound.detach();
         return old;
     }
 
-    /** What the session held is somewhere else now. */
-    void empty() {
-        assert loop().isInside();
-        ended = true;
+    /** Another node or connection has the client: closes the connection, if there is one. */
+    void disconnect(String why) {
+        SessionConnection old = letGo();
+        if (old != null) {
+            old.loseSession(ReasonCode.SESSION_TAKEN_OVER, why);
+        }
+    }
+
+    private void leave(Residence next) {
+        residence.moveTo(next, loop());
         if (earlier != null) {
             earlier.end(Set.of());
         }
-        outbound.clear();
-        unreleased.clear();
-        records().clear();
     }
 
-    void leave() {
+    /** The content is elsewhere now: drops it here, without any event. */
+    void empty(Residence next) {
         assert loop().isInside();
-        hasLeft = true;
-        empty();
-        context.services().registry().remove(this);
+        if (!isEnded()) {
+            leave(next);
+            new OutboundContent(outbound).clear();
+            unreleased.clear();
+            inbox.end();
+            context.services().registry().remove(this);
+        }
+    }
+
+    /** The cluster has continued with a newer session of this client. */
+    public void discard() {
+        empty(Residence.ENDED);
     }
 
     /** The connection is gone and the session goes on without. */
@@ -643,15 +615,15 @@ public final class Session implements LocalClient {
     /** The session is over; a connection that it has is closed with a reason. */
     public void end(ReasonCode reason, String why) {
         assert loop().isInside();
-        if (ended) {
+        if (isEnded()) {
             return;
         }
-        ended = true;
+        residence.moveTo(Residence.ENDED, loop());
         SessionConnection old = connection;
         connection = null;
-        outbound.end(earlier == null ? null : earlier::end);
+        new OutboundContent(outbound).end(earlier == null ? null : earlier::end);
         unreleased.clear();
-        records().clear();
+        inbox.end();
         if (old != null) {
             old.loseSession(reason, why);
         }

@@ -8,7 +8,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.routing.Share;
 
 /**
- * What a session has beside its place in the shared state: it travels with the client from node to node.
+ * The content of a session, as it moves between the nodes of a broadcast cluster.
  *
  * @param entries the messages under way in the order in which they were sent, then those that wait
  * @param unreleased the packet identifiers of QoS 2 messages that the client has sent and not released
@@ -27,7 +27,6 @@ public record SessionContent(
      * @param message null if it was released
      * @param packetId 0 for a message that waits
      * @param released PUBREL was sent and PUBCOMP is awaited
-     * @param owedBy the dead node that had the message for the client first; 0 if there was none
      * @param share the shared subscription by which it came, or null
      */
     public record Entry(
@@ -37,7 +36,6 @@ public record SessionContent(
             int[] subscriptionIds,
             int packetId,
             boolean released,
-            long owedBy,
             Share share) {
 
         Entry(Inflight from) {
@@ -48,26 +46,15 @@ public record SessionContent(
                     from.subscriptionIds,
                     from.packetId,
                     from.state == InflightState.RELEASED,
-                    0,
                     from.share);
         }
 
         Entry(Queued from) {
-            this(
-                    from.message(),
-                    from.qos(),
-                    from.retain(),
-                    from.subscriptionIds(),
-                    0,
-                    false,
-                    from.owedBy(),
-                    from.share());
+            this(from.message(), from.qos(), from.retain(), from.subscriptionIds(), 0, false, from.share());
         }
 
         Queued queued() {
-            // a flow of QoS 2 that has begun stays with its client [MQTT5-4.8.2-5]
-            boolean isOnlyHis = packetId != 0 && qos == QoS.EXACTLY_ONCE;
-            return new Queued(message, qos, retain, subscriptionIds, owedBy, isOnlyHis ? null : share);
+            return new Queued(message, qos, retain, subscriptionIds, share);
         }
 
         Inflight inflight() {
@@ -93,10 +80,10 @@ public record SessionContent(
                 .toList();
     }
 
-    /** The messages that wait; those under way, too, if they are to begin anew. */
-    List<Queued> waiting(boolean anew) {
+    /** The messages that wait. */
+    List<Queued> waiting() {
         return entries.stream()
-                .filter(entry -> entry.packetId() == 0 || anew && !entry.released())
+                .filter(entry -> entry.packetId() == 0)
                 .map(Entry::queued)
                 .toList();
     }

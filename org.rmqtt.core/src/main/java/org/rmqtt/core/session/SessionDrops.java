@@ -26,10 +26,10 @@ final class SessionDrops {
         isLogged = true;
     }
 
-    void add(DropReason reason, int count) {
+    void add(DropReason reason, int count, long nowMillis) {
         counts[reason.ordinal()] += count;
         lastReason = reason;
-        lastMillis = System.currentTimeMillis();
+        lastMillis = nowMillis;
     }
 
     void lastWas(Message message) {

@@ -13,7 +13,7 @@ final class SessionMemory {
     private static final int LARGE = 64 * 1024;
 
     /** What is known of each message of a session that is kept over a restart. */
-    private static final int KEPT = 104;
+    private static final int KEPT = 96;
 
     private final Session session;
     private long bytes;
@@ -51,7 +51,7 @@ final class SessionMemory {
 
     /** The session holds a message until {@link #release}. */
     LoopMemory.Holding hold(Message message) {
-        int now = session.records().concern(QoS.AT_LEAST_ONCE) ? KEPT : 0;
+        int now = session.inbox().stores(QoS.AT_LEAST_ONCE) ? KEPT : 0;
         if (now != more) {
             weigh((now - more) * places);
             more = now;

@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.plugin.Events;
@@ -21,6 +22,7 @@ import org.rmqtt.core.state.Command.NodeRef;
  * @param wills the wills that are not published yet
  */
 public record SessionServices(
+        Environment env,
         LogSwitch log,
         SessionRegistry registry,
         Hooks hooks,

@@ -30,42 +30,38 @@ public final class SessionWills implements WillPublisher {
 
     @Override
     public void publish(Obligation will, Runnable whenAccepted) {
-        publish(will, null, whenAccepted);
+        publish(will, will.number(), whenAccepted);
     }
 
-    /** The same for a will that the journal has, unless {@code dropRecord} is null; see {@link LoopContext#routeKept}. */
-    public void publish(Obligation will, Runnable dropRecord, Runnable whenAccepted) {
+    /** The same with another number for the message. */
+    public void publish(Obligation will, long number, Runnable accepted) {
         if (isDiscarded(will)) {
-            whenAccepted.run();
+            accepted.run();
             return;
         }
-        // a session that goes to another node waits for this, too
-        session.transfer().beginPublishing();
-        Runnable accepted = () -> {
-            session.transfer().endPublishing();
-            whenAccepted.run();
-        };
+
         DelayedTopic delayed = DelayedTopic.ofWill(will.will().topic());
         // a later connection of the same client id may be another user's
         ClientInfo client = session.epoch() == will.epoch() ? session.client() : null;
         BrokerMessages.intercept(
                 session.context(),
                 client == null ? BrokerMessages.unconnected(will.clientId(), false) : client,
-                message(will, delayed == null ? will.will().topic() : delayed.topic(), client),
-                message -> route(message, delayed, dropRecord, accepted),
+                message(will, delayed == null ? will.will().topic() : delayed.topic(), client)
+                        .withNumber(number),
+                message -> route(message, delayed, accepted),
                 reason -> loop().execute(accepted));
     }
 
-    private void route(Message will, DelayedTopic delayed, Runnable dropRecord, Runnable accepted) {
+    private void route(Message will, DelayedTopic delayed, Runnable accepted) {
         LoopContext context = session.context();
         Message message = context.services().hooks().addressed(will);
         if (delayed != null
                 && BrokerMessages.delay(context, message, delayed.seconds(), null)
                         != DelayedMessages.Outcome.PUBLISH_NOW) {
-            context.delivery().keeping().journal().whenKept(accepted);
+            context.delivery().persistence().journal().whenKept(accepted);
             return;
         }
-        Ticket ticket = context.routeKept(message, dropRecord).ticket();
+        Ticket ticket = context.route(message, 0).ticket();
         if (ticket == null) {
             // other loops are given it at the end of this turn
             loop().execute(accepted);
@@ -80,7 +76,7 @@ public final class SessionWills implements WillPublisher {
             return false;
         }
         if (session.isOnline()) {
-            session.transfer().freeze("another connection uses the client id");
+            session.disconnect("another connection uses the client id");
             return false;
         }
         Session.Leaving leaving = session.leaving();
@@ -101,7 +97,6 @@ public final class SessionWills implements WillPublisher {
                         obligation.clientId(),
                         client == null ? null : client.username(),
                         client == null ? null : client.connection().remoteText()),
-                System.currentTimeMillis(),
-                obligation.number());
+                session.context().env().currentTimeMillis());
     }
 }

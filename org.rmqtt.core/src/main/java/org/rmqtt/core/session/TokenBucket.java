@@ -19,8 +19,7 @@ final class TokenBucket {
     }
 
     /** Takes a token; if there is none, something runs on the loop once there is. */
-    boolean take(SessionLoop loop, Runnable whenRefilled) {
-        long nowNanos = System.nanoTime();
+    boolean take(SessionLoop loop, long nowNanos, Runnable whenRefilled) {
         tokens = Math.min(burst, tokens + (double) (nowNanos - lastNanos) * burst / periodNanos);
         lastNanos = nowNanos;
         if (tokens >= 1) {

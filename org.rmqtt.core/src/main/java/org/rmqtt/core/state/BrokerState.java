@@ -228,6 +228,11 @@ public final class BrokerState {
         return nodes.nextLevel();
     }
 
+    /** The nodes that are up and whose release does not know a level. */
+    public List<NodeRef> nodesBelow(int level) {
+        return nodes.nodesBelow(level);
+    }
+
     /** Whether this incarnation of the node is up. */
     public boolean isUp(NodeRef node) {
         return data.isUp(node);

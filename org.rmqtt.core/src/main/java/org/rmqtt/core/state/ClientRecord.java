@@ -13,8 +13,7 @@ public final class ClientRecord {
     volatile Command.NodeRef owner;
     private long since;
     private long formerSince;
-    private Command.NodeRef former;
-    private Command.NodeRef formerGiver;
+
     volatile long epoch;
     long connectionId;
     CommandReply claimReply;
@@ -52,8 +51,6 @@ public final class ClientRecord {
         if (!newOwner.equals(owner)) {
             formerSince = since;
             since = index;
-            formerGiver = former;
-            former = owner;
         }
         // first: who sees the new owner sees that, too
         epoch = index;
@@ -63,11 +60,6 @@ public final class ClientRecord {
     /** The index from which the owner before owned the client; 0 if this node has not seen that. */
     public long formerSince() {
         return formerSince;
-    }
-
-    /** The node that the owner before had the session from; null if this node has not seen that. */
-    public Command.NodeRef formerGiver() {
-        return formerGiver;
     }
 
     /** The log index of the claim; any thread, of the owner that it has just read or a later one. */

@@ -54,7 +54,7 @@ final class ClientRules {
             inboxes.begin(client);
         }
         if (present && !old.equals(command.origin())) {
-            data.observer().moved(client, old, data.isUp(old));
+            data.observer().moved(client, old);
         }
         data.observer().changed(client);
         return reply;
@@ -119,7 +119,7 @@ final class ClientRules {
         inboxes.enlist(client);
         importWill(client, command, willIsUnsent);
         if (moves) {
-            data.observer().moved(client, old, from != -1);
+            data.observer().moved(client, old);
         }
         data.subscriptions.join(client, command.filters(), false);
         data.observer().changed(client);

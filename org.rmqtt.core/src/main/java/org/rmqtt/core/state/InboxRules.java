@@ -188,7 +188,7 @@ final class InboxRules {
                 NodeRef old = client.owner;
                 client.ownedBy(to.ref(), data.appliedIndex);
                 inherited(client);
-                data.observer().moved(client, old, data.isUp(old));
+                data.observer().moved(client, old);
                 data.obligations.follow(client);
                 changed++;
             }

@@ -1,6 +1,7 @@
 package org.rmqtt.core.state;
 
 import java.util.Comparator;
+import java.util.List;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply.Reason;
 import org.rmqtt.core.state.StateObserver.Gone;
@@ -39,7 +40,7 @@ final class NodeRules {
                 command.nodeId(), new NodeRecord(ref, command.instance(), command.minLevel(), command.maxLevel()));
         data.observer().nodeUp(ref);
         if (known != null) {
-            abandon(known.ref(), false, ref.id());
+            abandon(known.ref(), ref.id());
         }
         adoptOrphans(ref.id());
         return new CommandReply.Up(ref);
@@ -51,7 +52,7 @@ final class NodeRules {
         }
         data.nodes.remove(command.node().id());
         data.observer().nodeGone(command.node(), Gone.DOWN);
-        abandon(command.node(), false, NOBODY);
+        abandon(command.node(), NOBODY);
         return CommandReply.Accepted.INSTANCE;
     }
 
@@ -70,19 +71,19 @@ final class NodeRules {
                 }
             }
         }
-        abandon(command.node(), true, NOBODY);
+        abandon(command.node(), NOBODY);
         return CommandReply.Accepted.INSTANCE;
     }
 
     /** What a node that is gone still held: wills are owed, clean sessions end, persistent ones find an adopter. */
-    private void abandon(NodeRef gone, boolean handover, long sure) {
+    private void abandon(NodeRef gone, long sure) {
         for (ClientRecord client : data.ownedBy(gone)) {
             data.touch(client);
             if (client.online) {
                 clients.goOffline(client, client.expirySeconds, true);
             }
             if (data.clients.get(client.clientId()) == client) {
-                adopt(client, handover, sure);
+                adopt(client, sure);
             }
         }
         data.obligations.reassign(obligation -> obligation.nodeId() == gone.id(), data::adopter);
@@ -93,17 +94,17 @@ final class NodeRules {
         data.clients.values().stream()
                 .filter(client -> !data.isUp(client.owner))
                 .sorted(Comparator.comparing(ClientRecord::clientId))
-                .forEach(client -> adopt(client, false, sure));
+                .forEach(client -> adopt(client, sure));
         data.obligations.reassign(obligation -> !data.nodes.containsKey(obligation.nodeId()), data::adopter);
     }
 
-    private void adopt(ClientRecord client, boolean handover, long sure) {
+    private void adopt(ClientRecord client, long sure) {
         inboxes.heir(client, sure).ifPresent(adopter -> {
             data.touch(client);
             NodeRef old = client.owner;
             client.ownedBy(adopter, data.appliedIndex);
             inboxes.inherited(client);
-            data.observer().moved(client, old, handover);
+            data.observer().moved(client, old);
             data.obligations.follow(client);
         });
     }
@@ -126,7 +127,14 @@ final class NodeRules {
         if (inboxes.apply()) {
             inboxes.enlistAll();
         }
-        data.observer().levelReached(data.level);
+
         return CommandReply.Accepted.INSTANCE;
+    }
+
+    List<NodeRef> nodesBelow(int level) {
+        return data.nodes.values().stream()
+                .filter(node -> node.maxLevel() < level)
+                .map(NodeRecord::ref)
+                .toList();
     }
 }

@@ -41,9 +41,6 @@ public interface StateObserver {
     /** A node is no longer up. Told before what follows for its clients. */
     default void nodeGone(Command.NodeRef node, Gone how) {}
 
-    /** The rules of this level apply from now on. */
-    default void levelReached(int level) {}
-
     /** A node waits until every node has applied the command of this index. */
     default void reportWanted(Command.NodeRef by, long index) {}
 
@@ -56,12 +53,8 @@ public interface StateObserver {
     /** A subscription is gone; the client still has its owner. */
     default void unsubscribed(ClientRecord client, Subscription subscription) {}
 
-    /**
-     * Another node owns the client, with all its subscriptions.
-     *
-     * @param handover whether the old owner is there to hand its session over
-     */
-    default void moved(ClientRecord client, Command.NodeRef oldOwner, boolean handover) {}
+    /** Another node owns the client, with all its subscriptions. */
+    default void moved(ClientRecord client, Command.NodeRef oldOwner) {}
 
     /** A client has a new epoch or changed between online and offline. */
     default void changed(ClientRecord client) {}

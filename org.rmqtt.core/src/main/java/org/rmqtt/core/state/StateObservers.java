@@ -57,9 +57,9 @@ public final class StateObservers implements StateObserver {
     }
 
     @Override
-    public void moved(ClientRecord client, Command.NodeRef oldOwner, boolean handover) {
+    public void moved(ClientRecord client, Command.NodeRef oldOwner) {
         for (StateObserver observer : all) {
-            observer.moved(client, oldOwner, handover);
+            observer.moved(client, oldOwner);
         }
     }
 
@@ -88,13 +88,6 @@ public final class StateObservers implements StateObserver {
     public void nodeGone(Command.NodeRef node, Gone how) {
         for (StateObserver observer : all) {
             observer.nodeGone(node, how);
-        }
-    }
-
-    @Override
-    public void levelReached(int level) {
-        for (StateObserver observer : all) {
-            observer.levelReached(level);
         }
     }
 

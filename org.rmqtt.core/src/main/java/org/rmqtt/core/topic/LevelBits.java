@@ -1,6 +1,7 @@
 package org.rmqtt.core.topic;
 
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.SplittableRandom;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 /**
  * One level of a topic in two numbers. A <i>short</i> level, of at most sixteen characters from U+0001 to U+007F, is those
@@ -16,15 +17,16 @@ final class LevelBits {
 
     static final long ANY_HIGH = 0;
 
-    private static final long SEED = ThreadLocalRandom.current().nextLong();
+    private static final SplittableRandom SEEDS = new SplittableRandom(SystemEnvironment.hashSeed());
+    private static final long SEED = SEEDS.nextLong();
     private static final long FACTOR = odd();
-    private static final long OTHER_SEED = ThreadLocalRandom.current().nextLong();
+    private static final long OTHER_SEED = SEEDS.nextLong();
     private static final long OTHER_FACTOR = odd();
 
     private LevelBits() {}
 
     private static long odd() {
-        return ThreadLocalRandom.current().nextLong() | 1;
+        return SEEDS.nextLong() | 1;
     }
 
     /** Where the level that begins at a place ends. */

@@ -42,7 +42,6 @@ public final class WireEntries {
      * @param content null if the message has the record {@code messageNumber}
      */
     public static byte[] entry(
-            long session,
             long messageNumber,
             int flags,
             int packetId,
@@ -53,8 +52,7 @@ public final class WireEntries {
         byte[] subscription = subscriptionIds == null && share == null ? NOTHING : subscription(subscriptionIds, share);
         MessageParts message = content == null ? null : MessageParts.of(content);
         int messageSize = message == null ? 0 : message.length();
-        int size = size(session)
-                + size(messageNumber)
+        int size = size(messageNumber)
                 + size(flags)
                 + size(packetId)
                 + subscription.length
@@ -62,7 +60,6 @@ public final class WireEntries {
                 + (message == null ? 0 : delimited(messageSize));
         WireEntries out = new WireEntries(delimited(size))
                 .begin(KeptProto.ENTRY_FIELD_NUMBER, size)
-                .put(KeptEntryProto.SESSION_FIELD_NUMBER, session)
                 .put(KeptEntryProto.MESSAGE_FIELD_NUMBER, messageNumber)
                 .put(KeptEntryProto.FLAGS_FIELD_NUMBER, flags)
                 .put(KeptEntryProto.PACKET_ID_FIELD_NUMBER, packetId)

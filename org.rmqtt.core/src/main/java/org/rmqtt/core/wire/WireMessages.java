@@ -91,7 +91,8 @@ public final class WireMessages {
         return decode(OriginProto.parser().parseFrom(bytes, offset, length));
     }
 
-    private static Origin decode(OriginProto proto) {
+    /** An origin. */
+    public static Origin decode(OriginProto proto) {
         int kind = proto.getKind();
         return new Origin(
                 kind >= 0 && kind < KINDS.length ? KINDS[kind] : Origin.Kind.SYSTEM,

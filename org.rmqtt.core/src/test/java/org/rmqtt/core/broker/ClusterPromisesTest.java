@@ -284,7 +284,8 @@ class ClusterPromisesTest {
         kept.join();
         brokers.setRoom(2, false);
         session.loop()
-                .execute(() -> session.context().delivery().keeping().journal().whenKept(() -> {}));
+                .execute(() ->
+                        session.context().delivery().persistence().journal().whenKept(() -> {}));
         net.settle();
 
         publisher.publish("t", "first", QoS.EXACTLY_ONCE);

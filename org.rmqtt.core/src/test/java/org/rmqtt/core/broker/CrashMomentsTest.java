@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.recovery.MemoryJournal;
 
 /**
  * Wills and delayed messages pass from a record of their own to the records of sessions. Whatever a crash or a back-up finds on that way,

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.recovery.MemoryJournal;
 
 /** A packet identifier is free for another message when the broker is sure to remember that, however often the client asks. */
 class ReleaseTest {

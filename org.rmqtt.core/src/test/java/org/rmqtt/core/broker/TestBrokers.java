@@ -14,9 +14,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.cluster.TestNet;
-import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.wire.KeptProto;
 
 /** Whole brokers of one cluster in this process, each with a disk that outlives it. Used by the thread of a test. */

@@ -16,9 +16,8 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.keep.Keeper;
-import org.rmqtt.core.keep.KeptInboxCopies;
-import org.rmqtt.core.keep.MemoryJournal;
+import org.rmqtt.core.recovery.JournalBinding;
+import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -100,7 +99,8 @@ class EarlierProcessTest {
 
     private static void useForCopies(TestNode node, MemoryJournal journal) {
         try {
-            new Keeper(List.of(new KeptInboxCopies(node.cluster.copies(), () -> {}, () -> false)), new Passage())
+            new JournalBinding(
+                            List.of(new KeptInboxCopies(node.cluster.copies(), () -> {}, () -> false)), new Passage())
                     .use(journal);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -41,7 +41,7 @@ class GivingUpTest {
         apply(new Command.Claim(first, "c", 1, true, 100, null, 10, 0));
         up(3);
         apply(new Command.NodeDown(first, 0));
-        assertThat(CopyFigures.of(state)).isEqualTo(new CopyFigures(1, Map.of()));
+        assertThat(ReplicaMetrics.of(state)).isEqualTo(new ReplicaMetrics(1, Map.of()));
         apply(new Command.NodeDown(second, 0));
     }
 
@@ -51,13 +51,13 @@ class GivingUpTest {
 
     @Test
     void endsWhatOnlyLostNodesHave() {
-        CopyFigures waiting = CopyFigures.of(state);
-        assertThat(waiting).isEqualTo(new CopyFigures(0, Map.of("node_1_or_node_2", 1L)));
+        ReplicaMetrics waiting = ReplicaMetrics.of(state);
+        assertThat(waiting).isEqualTo(new ReplicaMetrics(0, Map.of("node_1_or_node_2", 1L)));
         assertThat(waiting.none()).isEqualTo(1);
         assertThat(giveUp(1L)).as("node 2 may come back").isZero();
         assertThat(giveUp(1L, 2L)).isEqualTo(1);
         assertThat(state.client("c")).isNull();
-        assertThat(CopyFigures.of(state)).isEqualTo(CopyFigures.NONE);
+        assertThat(ReplicaMetrics.of(state)).isEqualTo(ReplicaMetrics.NONE);
     }
 
     @Test

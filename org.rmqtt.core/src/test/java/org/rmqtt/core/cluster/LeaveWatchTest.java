@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.rmqtt.core.cluster.handover.LeaveBarrier;
+import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.StateObservers;

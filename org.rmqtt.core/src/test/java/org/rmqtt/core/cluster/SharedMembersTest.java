@@ -17,7 +17,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.copies.MessageNumbers;
+import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.state.Command;
 

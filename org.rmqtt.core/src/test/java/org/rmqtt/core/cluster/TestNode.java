@@ -11,17 +11,11 @@ import java.util.function.Supplier;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.cluster.handover.Handovers;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.keep.Keeper;
-import org.rmqtt.core.keep.KeptClients;
-import org.rmqtt.core.keep.KeptInboxCopies;
-import org.rmqtt.core.keep.KeptInboxes;
-import org.rmqtt.core.keep.MemoryJournal;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.log.OpenWills;
@@ -31,6 +25,10 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.recovery.JournalBinding;
+import org.rmqtt.core.recovery.MemoryJournal;
+import org.rmqtt.core.recovery.PersistentClients;
+import org.rmqtt.core.recovery.PersistentInboxes;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
@@ -57,9 +55,9 @@ public final class TestNode implements AutoCloseable {
     final Cluster cluster;
 
     /** Keeps clients only. */
-    final Keeper keeper;
+    final JournalBinding keeper;
 
-    private final Keeper all;
+    private final JournalBinding all;
     public final Counters counters = new Counters(1);
     final OpenWills wills = new OpenWills(new MemoryBudget(1 << 20));
 
@@ -110,10 +108,10 @@ public final class TestNode implements AutoCloseable {
                 () -> {},
                 reason -> {},
                 new PublisherHold(hold -> held = hold)));
-        KeptClients clients = new KeptClients(cluster);
-        KeptInboxes inboxes = new KeptInboxes(nodeDelivery, loops.all(), registry, clients::sessionOf);
-        keeper = new Keeper(List.of(clients), new Passage());
-        all = new Keeper(
+        PersistentClients clients = new PersistentClients(cluster);
+        PersistentInboxes inboxes = new PersistentInboxes(nodeDelivery, loops.all(), registry, clients::sessionOf);
+        keeper = new JournalBinding(List.of(clients), new Passage());
+        all = new JournalBinding(
                 List.of(
                         clients,
                         new KeptInboxCopies(cluster.copies(), cluster::keepCopiesHere, cluster::isMember),

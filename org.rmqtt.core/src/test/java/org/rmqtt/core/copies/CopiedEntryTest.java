@@ -8,9 +8,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.replication.LoopReplicator;
+import org.rmqtt.core.replication.ReplicaLink;
+import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.wire.CopiesProto;
@@ -19,7 +23,7 @@ import org.rmqtt.wire.KeptReleasedProto;
 
 class CopiedEntryTest {
     /** A node without others. */
-    private static final class Alone implements CopyLink {
+    private static final class Alone implements ReplicaLink {
         @Override
         public long own() {
             return 1;
@@ -59,7 +63,8 @@ class CopiedEntryTest {
             NodeJournal node = new NodeJournal();
             List<Long> taken = new ArrayList<>();
             Runnable settle = () -> {
-                LedInbox inbox = new CopyLoop(loop, node, new Alone()).take("c", new InboxPlace(1, 1, 1, List.of(1L)));
+                ReplicaSet inbox =
+                        new LoopReplicator(loop, node, new Alone()).take("c", new InboxPlace(1, 1, 1, List.of(1L)));
                 KeptReleasedProto left = KeptReleasedProto.newBuilder()
                         .setPacketId(5)
                         .setNumber(77)

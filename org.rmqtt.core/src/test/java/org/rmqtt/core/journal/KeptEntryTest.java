@@ -14,8 +14,9 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.keep.MemoryJournal;
+import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.wire.KeptProto;
 
 class KeptEntryTest {
@@ -37,8 +38,8 @@ class KeptEntryTest {
                 .join();
     }
 
-    private KeptMessage message(QoS qos) {
-        return onLoop(() -> new KeptMessage(
+    private PendingMessage message(QoS qos) {
+        return onLoop(() -> new PendingMessage(
                 new Message(
                         "t",
                         new byte[10],
@@ -64,7 +65,7 @@ class KeptEntryTest {
     @Test
     void whatCameWithQos2InAClusterIsKeptAndSentByTheNodeAlone() throws Exception {
         node.share(true);
-        KeptMessage message = message(QoS.EXACTLY_ONCE);
+        PendingMessage message = message(QoS.EXACTLY_ONCE);
         MemoryJournal disk = new MemoryJournal();
         node.share(false);
         node.use(disk, (client, epoch) -> SESSION);
@@ -88,7 +89,7 @@ class KeptEntryTest {
     void aMessageThatCountsOnlyNowIsWholeInTheJournalThatHasComeMeanwhile() throws Exception {
         MemoryJournal before = new MemoryJournal();
         node.use(before, (client, epoch) -> SESSION);
-        KeptMessage message = message(QoS.EXACTLY_ONCE);
+        PendingMessage message = message(QoS.EXACTLY_ONCE);
         onLoop(() -> {
             journal.addNow(new KeptEntry(journal, message, SESSION, QoS.EXACTLY_ONCE, false, null, null, 5, 1));
             message.from(SESSION + 1, 3);
@@ -112,7 +113,7 @@ class KeptEntryTest {
     @Test
     void whoWaitsForAnEntryIsNotCalledWhileItIsTakenOut() {
         node.share(true);
-        KeptMessage message = message(QoS.EXACTLY_ONCE);
+        PendingMessage message = message(QoS.EXACTLY_ONCE);
 
         assertThat(onLoop(() -> {
                     KeptEntry entry =
@@ -128,7 +129,7 @@ class KeptEntryTest {
     @Test
     void aPublisherIsToldOnceThoughItsMessageIsKeptAnew() {
         AtomicInteger told = new AtomicInteger();
-        KeptMessage message = new KeptMessage(null, journal, told::incrementAndGet);
+        PendingMessage message = new PendingMessage(null, journal, told::incrementAndGet);
         message.done(journal);
 
         new KeptEntry(journal, message, SESSION, QoS.AT_LEAST_ONCE, false, null, null, 5, 1).settle();

@@ -68,7 +68,7 @@ class BrokerStateSimulationTest {
         }
 
         @Override
-        public void moved(ClientRecord client, NodeRef oldOwner, boolean handover) {
+        public void moved(ClientRecord client, NodeRef oldOwner) {
             nodeOfClient.put(client.clientId(), client.owner().id());
         }
 

@@ -342,7 +342,12 @@ public final class ClusterNode implements AutoCloseable {
         List<String> members = current == null || !current.isLeader()
                 ? List.of()
                 : current.members().stream().map(RaftNode.Peer::id).toList();
-        return new Greeting(now, settings.membership().peers().toString(), replica.level(), members).toBytes();
+        return new Greeting(
+                        now,
+                        settings.membership().peers().toString(),
+                        Math.max(replica.level(), replica.lowestLevel()),
+                        members)
+                .toBytes();
     }
 
     // ---- settings

@@ -48,6 +48,11 @@ final class StartGate {
                         + answer.level() + ", but this release knows " + replica.highestLevel()
                         + " at most; start a newer one");
             }
+            if (own.cluster().equals(answer.identity().cluster()) && answer.level() < replica.lowestLevel()) {
+                throw new IOException("node " + answer.identity().nodeId() + " runs an older release at state level "
+                        + answer.level() + ", and a rolling update needs level " + replica.lowestLevel()
+                        + ". Stop all nodes, upgrade them, and start them again; their data is migrated");
+            }
         }
         Standing standing = own.isFounder() ? Standing.of(own, answers) : Standing.MEMBER;
         if (standing == Standing.UNKNOWN && (expelled || listedNowhere)) {

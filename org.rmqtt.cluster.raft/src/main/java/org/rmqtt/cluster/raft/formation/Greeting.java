@@ -16,7 +16,7 @@ import java.util.UUID;
  *
  * @param identity who speaks
  * @param peers the list of its configuration, in the order of ids
- * @param level the level of its state; 0 if it does not say
+ * @param level the level of its state, or the higher one to which it is going to raise it; 0 if it does not say
  * @param members the Raft peer ids of the voting members if it leads, else an empty list
  */
 public record Greeting(Identity identity, String peers, int level, List<String> members) {

@@ -51,6 +51,11 @@ public final class Replica {
         return machine.level();
     }
 
+    /** The lowest level at which this release can run beside another node. */
+    public int lowestLevel() {
+        return machine.lowestLevel();
+    }
+
     /** The highest level that this release knows. */
     public int highestLevel() {
         return machine.highestLevel();

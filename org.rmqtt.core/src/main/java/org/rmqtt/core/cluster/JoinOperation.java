@@ -1,0 +1,265 @@
+package org.rmqtt.core.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.CommandReply.Reason;
+import org.rmqtt.core.state.Obligation;
+import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.core.state.StateObserver.Gone;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One attempt to join the cluster, from a standalone log or after being declared down. If it fails, nothing has changed.
+ *
+ * <ol>
+ *   <li>{@code NodeUp} gives the node a new incarnation. A new or upgraded cluster is raised to the current state level.
+ *   <li>The standalone log is sealed, so that its sessions no longer change.
+ *   <li>Each session is imported.
+ *   <li>The cluster's state takes the place of the previous one, and commands flow again.
+ * </ol>
+ */
+final class JoinOperation {
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+    private static final long REPLY_MILLIS = 10_000;
+    private static final long BATCH_MILLIS = 30_000;
+    private static final long GIVE_UP_MILLIS = 1000;
+    private static final int BATCH_SIZE = 2000;
+    private static final int IMPORT_ATTEMPTS = 5;
+
+    private final Cluster cluster;
+    private final ClusterParts parts;
+    private final Operations operations;
+    private final long instance;
+
+    /** The connected sessions of a node that was declared down; null for a standalone node. */
+    private final List<Imports.Session> returning;
+
+    /** Nodes that have gone since this one came up; written by the applier. */
+    private final List<GoneNode> departures = new ArrayList<>();
+
+    /** Sessions of an earlier process that the cluster has continued without this node. They are dropped, never merged. */
+    private final List<Imports.Session> outdated = new ArrayList<>();
+
+    private List<Obligation> wills = List.of();
+    private NodeRef self;
+    private int imported;
+    private int lost;
+
+    private record GoneNode(NodeRef node, Gone how, long index) {}
+
+    JoinOperation(Cluster cluster, List<Imports.Session> returning) {
+        this.cluster = cluster;
+        this.parts = cluster.parts;
+        this.operations = cluster.operations;
+        this.returning = returning;
+        this.instance = parts.env().randomLong();
+    }
+
+    /** Completes with whether the node is a member. */
+    CompletableFuture<Boolean> run() {
+        parts.log().close();
+        cluster.replica.with(state -> {
+            cluster.replica.observe(new Departures(), null);
+            return null;
+        });
+        return ifSuccessful(ifSuccessful(register(), this::importSessions), this::install);
+    }
+
+    private CompletableFuture<Boolean> ifSuccessful(
+            CompletableFuture<Boolean> step, Supplier<CompletableFuture<Boolean>> next) {
+        return step.thenComposeAsync(
+                isSuccessful -> isSuccessful ? next.get() : CompletableFuture.completedFuture(false), cluster.thread);
+    }
+
+    private final class Departures implements StateObserver {
+        private long index;
+
+        @Override
+        public void begin(long newIndex) {
+            index = newIndex;
+        }
+
+        @Override
+        public void nodeGone(NodeRef node, Gone how) {
+            departures.add(new GoneNode(node, how, index));
+        }
+    }
+
+    // ---- 1. registration
+
+    private CompletableFuture<Boolean> register() {
+        if (cluster.replica.level() == BrokerState.LEVEL) {
+            return ifSuccessful(nodeUp(), this::announceStore);
+        }
+        // the log plug-in does not start while a node of such a release answers, so these are left over from before the
+        // upgrade
+        for (NodeRef old : cluster.replica.with(state -> state.nodesBelow(BrokerState.LEVEL))) {
+            cluster.replica.submit(new Command.NodeDown(old, parts.env().currentTimeMillis()), ReplyHandler.NONE);
+        }
+        return ifSuccessful(ifSuccessful(nodeUp(), this::raiseLevel), this::announceStore);
+    }
+
+    private CompletableFuture<Boolean> nodeUp() {
+        Command command = cluster.nodeUp(instance, cluster.replicas().number());
+        return operations.ask(cluster.replica, command, REPLY_MILLIS).thenApply(reply -> {
+            self = reply instanceof CommandReply.Up up ? up.node() : null;
+            if (self == null) {
+                LOG.warn("Joining the cluster failed, and is retried: {}", reply == null ? "timeout" : reply);
+            }
+            return self != null;
+        });
+    }
+
+    private CompletableFuture<Boolean> raiseLevel() {
+        return operations
+                .ask(cluster.replica, new Command.SetLevel(BrokerState.LEVEL), REPLY_MILLIS)
+                .thenApply(reply -> {
+                    if (!(reply instanceof CommandReply.Accepted)) {
+                        LOG.warn(
+                                "Raising the cluster to state level {} failed ({}). Stop all nodes of older releases",
+                                BrokerState.LEVEL,
+                                reply == null ? "timeout" : reply);
+                    }
+                    return reply instanceof CommandReply.Accepted;
+                });
+    }
+
+    /** A {@code NodeUp} below the current level does not record the node's store. */
+    private CompletableFuture<Boolean> announceStore() {
+        boolean isKnown = cluster.replica.with(state -> state.store(parts.nodeId()) != 0);
+        return isKnown ? CompletableFuture.completedFuture(true) : nodeUp();
+    }
+
+    // ---- 2. and 3. import
+
+    private CompletableFuture<Boolean> importSessions() {
+        if (returning != null) {
+            // the news that a client has disconnected may have come while this node was down, and so reached nobody
+            return importAll(returning.stream()
+                    .filter(each -> cluster.leaving(each.client().clientId()) == null)
+                    .toList());
+        }
+        return operations.then(cluster.standalone.seal(), () -> {
+            wills = cluster.standalone.dueWills();
+            List<Imports.Session> sessions = new ArrayList<>();
+            for (Imports.Session each : cluster.standalone.sessions()) {
+                boolean isKnown = cluster.replica.client(each.client().clientId()) != null;
+                (isKnown && cluster.standalone.isUnclaimed(each) ? outdated : sessions).add(each);
+            }
+            return importAll(sessions);
+        });
+    }
+
+    private CompletableFuture<Boolean> importAll(List<Imports.Session> sessions) {
+        imported = sessions.size();
+        return importAll(sessions, IMPORT_ATTEMPTS);
+    }
+
+    private CompletableFuture<Boolean> importAll(List<Imports.Session> sessions, int attempts) {
+        if (sessions.isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if (attempts == 0) {
+            Command left = new Command.NodeLeft(self, true, parts.env().currentTimeMillis());
+            return operations.ask(cluster.replica, left, GIVE_UP_MILLIS).thenApply(reply -> false);
+        }
+        List<Imports.Session> failed = new ArrayList<>();
+        CompletableFuture<Void> batches = Operations.DONE;
+        for (int from = 0; from < sessions.size(); from += BATCH_SIZE) {
+            List<Imports.Session> batch = sessions.subList(from, Math.min(sessions.size(), from + BATCH_SIZE));
+            batches = operations.then(batches, () -> importBatch(batch, failed));
+        }
+        return operations.then(batches, () -> importAll(failed, attempts - 1));
+    }
+
+    private CompletableFuture<Void> importBatch(List<Imports.Session> batch, List<Imports.Session> failed) {
+        long now = parts.env().currentTimeMillis();
+        Map<String, CommandReply> replies = new ConcurrentHashMap<>();
+        CompletableFuture<Void> answered = Futures.forAll(
+                batch,
+                (session, done) -> cluster.replica.submit(session.command(self, returning != null, now), reply -> {
+                    replies.put(session.client().clientId(), reply);
+                    done.run();
+                }));
+        return operations
+                .within(answered, BATCH_MILLIS)
+                .thenRunAsync(
+                        () -> batch.forEach(each -> {
+                            if (!isSettled(each, replies.get(each.client().clientId()))) {
+                                failed.add(each);
+                            }
+                        }),
+                        cluster.thread);
+    }
+
+    private boolean isSettled(Imports.Session session, CommandReply reply) {
+        if (reply instanceof CommandReply.Imported result) {
+            boolean isElsewhere = result.owner() != self.id();
+            if (isElsewhere && returning == null && cluster.standalone.isUnclaimed(session)) {
+                outdated.add(session);
+            } else if (isElsewhere) {
+                lost++;
+            }
+            return true;
+        }
+        // other nodes have continued with its replicas
+        boolean isTaken = reply instanceof CommandReply.Refused refused && refused.reason() == Reason.NOT_APPLICABLE;
+        lost += isTaken ? 1 : 0;
+        return isTaken;
+    }
+
+    // ---- 4. installation
+
+    private CompletableFuture<Boolean> install() {
+        if (returning == null) {
+            return CompletableFuture.completedFuture(install(0));
+        }
+        PublisherHold.Hold hold = parts.publishers().begin(cluster.settings().nodeDownTimeout());
+        return cluster.standalone.flushLoops().thenApplyAsync(flushed -> install(hold.number()), cluster.thread);
+    }
+
+    private boolean install(long hold) {
+        return cluster.replica.with(state -> {
+            if (!state.isUp(self)) {
+                LOG.warn("Joining the cluster failed, and is retried: the node was declared down meanwhile");
+                return false;
+            }
+            outdated.forEach(this::discard);
+            cluster.becomeMember(state, self, wills);
+            departures.stream()
+                    .filter(each ->
+                            each.index() > self.incarnation() && each.node().id() != self.id())
+                    .forEach(each -> cluster.hub.hasGone(each.node(), each.how(), each.index()));
+            if (returning != null) {
+                // publishers continue when what they sent before has reached the nodes where the sessions are now
+                cluster.rejoinBarrier.ask(
+                        self.incarnation(), () -> parts.publishers().end(hold));
+            }
+            if (lost > 0) {
+                LOG.warn("{} sessions of this node have been continued by other nodes, and stay there", lost);
+            }
+            LOG.info("Imported {} sessions of this node into the cluster", imported - lost);
+            return true;
+        });
+    }
+
+    private void discard(Imports.Session each) {
+        Session session = parts.registry().get(each.client().clientId());
+        if (session != null) {
+            parts.registry().remove(session);
+            session.loop().execute(session::discard);
+        }
+    }
+}

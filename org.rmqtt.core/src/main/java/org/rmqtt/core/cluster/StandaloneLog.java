@@ -1,0 +1,169 @@
+package org.rmqtt.core.cluster;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.log.LocalLog;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.recovery.StandaloneState;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.core.state.Obligation;
+import org.rmqtt.core.state.StateObserver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read}. */
+final class StandaloneLog {
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
+    private static final long LOOPS_MILLIS = 10_000;
+
+    private final Cluster cluster;
+    private final ClusterParts parts;
+    private BrokerState state;
+    private volatile LocalLog log;
+
+    /** The state of {@link #log}. */
+    private volatile BrokerState readable;
+
+    private NodeRef self;
+    private boolean isSealed;
+
+    /** Sessions with epochs up to this one are from an earlier process, and their clients have not returned. */
+    private long unclaimedUpTo;
+
+    StandaloneLog(Cluster cluster) {
+        this.cluster = cluster;
+        this.parts = cluster.parts;
+    }
+
+    /** Reads the state while nothing is applied; any thread. */
+    void read(Consumer<BrokerState> reader) {
+        log.execute(() -> reader.accept(readable));
+    }
+
+    /** Runs an action on the state while nothing is applied. */
+    CompletableFuture<Void> with(Consumer<BrokerState> action) {
+        return CompletableFuture.runAsync(() -> action.accept(state), log::execute);
+    }
+
+    /** Lets commands through to this log. */
+    void open() {
+        if (isSealed) {
+            renewLog();
+            parts.log().open(log, self);
+        } else {
+            parts.log().reopen(log);
+        }
+    }
+
+    private void renewLog() {
+        log = new LocalLog(state, () -> parts.counters().add(Counter.COMMAND_BUSY), cluster::keptIn);
+        readable = state;
+        isSealed = false;
+    }
+
+    /** Ends this log, and lets the loops finish what it has told them; later commands wait at the gate. */
+    CompletableFuture<Void> seal() {
+        parts.log().close();
+        CompletableFuture<Void> sealed = new CompletableFuture<>();
+        if (isSealed) {
+            sealed.complete(null);
+        } else {
+            isSealed = true;
+            log.seal(parts.log()::submit, () -> sealed.complete(null));
+        }
+        return cluster.operations.then(sealed, this::flushLoops);
+    }
+
+    /** Completes when every loop has run what it has been given. */
+    CompletableFuture<Void> flushLoops() {
+        return cluster.operations
+                .within(Futures.flush(parts.loops()), LOOPS_MILLIS)
+                .thenAccept(isInTime -> {
+                    if (!isInTime) {
+                        LOG.warn("A session loop has been unresponsive for {} ms", LOOPS_MILLIS);
+                    }
+                });
+    }
+
+    /** The sessions; the log must be sealed. */
+    List<Imports.Session> sessions() {
+        return Imports.of(state, self, false);
+    }
+
+    /** The wills that no returning client can discard any more. */
+    List<Obligation> dueWills() {
+        return state.obligations().stream()
+                .filter(each -> each.isWill() && !each.equals(state.pendingWill(each.clientId())))
+                .toList();
+    }
+
+    /** Whether a session is from an earlier process, and its client has not connected to this one. */
+    boolean isUnclaimed(Imports.Session session) {
+        return session.client().epoch() <= unclaimedUpTo;
+    }
+
+    /** Starts over with a state that has these sessions. The gate stays as it is. */
+    void reset(List<Imports.Session> sessions) {
+        begin();
+        unclaimedUpTo = 0;
+        importAll(sessions);
+        for (Imports.Session each : sessions) {
+            String clientId = each.client().clientId();
+            Session.Leaving leaving = cluster.leaving(clientId);
+            // the cluster may no longer have accepted the news that a client has disconnected
+            if (leaving != null) {
+                apply(new Command.Disconnected(
+                        self,
+                        clientId,
+                        state.client(clientId).epoch(),
+                        leaving.expirySeconds(),
+                        leaving.sendWill(),
+                        parts.env().currentTimeMillis()));
+            }
+        }
+    }
+
+    /** Starts over with what an earlier process has left, and the current sessions beside it; the log must be sealed. */
+    void refill(StandaloneState.Filler filler) {
+        List<Imports.Session> here = sessions();
+        Set<String> known = here.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());
+        List<Obligation> wills = dueWills();
+        begin();
+        filler.fill(state, self, known::contains);
+        unclaimedUpTo = state.appliedIndex();
+        importAll(here);
+        cluster.installAlone(state, wills);
+    }
+
+    /** Puts the state of {@link #reset} behind the broker. */
+    void install() {
+        cluster.installAlone(state, List.of());
+    }
+
+    /** The new state is sealed: readers go on with the previous one until {@link #open}. */
+    private void begin() {
+        BrokerState next = new BrokerState(new StateObserver() {});
+        // nobody hears of the store, whose number may still come with the journal
+        Command up = cluster.nodeUp(parts.env().nanoTime(), 0);
+        self = ((CommandReply.Up) next.apply(StandaloneState.FIRST_INDEX, up)).node();
+        state = next;
+        isSealed = true;
+    }
+
+    private void importAll(List<Imports.Session> sessions) {
+        long now = parts.env().currentTimeMillis();
+        sessions.forEach(session -> apply(session.command(self, false, now)));
+    }
+
+    private void apply(Command command) {
+        state.apply(state.appliedIndex() + 1, command);
+    }
+}

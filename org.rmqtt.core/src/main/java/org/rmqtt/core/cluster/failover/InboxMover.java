@@ -1,0 +1,564 @@
+package org.rmqtt.core.cluster.failover;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.inbox.InboxLoader;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.MemoryQuota;
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.log.LogSwitch;
+import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.peer.QueuedMessages;
+import org.rmqtt.core.replication.LoopReplicator;
+import org.rmqtt.core.replication.ReplicaJournal;
+import org.rmqtt.core.replication.ReplicaPlacement;
+import org.rmqtt.core.replication.ReplicaSet;
+import org.rmqtt.core.replication.ReplicaStore;
+import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.session.Inboxes;
+import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionRegistry;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.wire.ContentsProto;
+import org.rmqtt.wire.CopiesProto;
+import org.rmqtt.wire.FollowProto;
+import org.rmqtt.wire.QueuedProto;
+
+/**
+ * Lets sessions that have copies on other nodes follow their clients: what a session holds comes from any one of its copies, and the
+ * node before has nothing more to say. Told by the applier before the routes change; the rest happens on the loops of the sessions.
+ */
+public final class InboxMover implements StateObserver, Inboxes {
+    /** What could not be done is tried again after so long. */
+    private static final long AGAIN_MILLIS = 20;
+
+    /** The messages of one recovered inbox may take one part in so many of the free memory. */
+    private static final int MEMORY_PARTS = 64;
+
+    private final long ownNode;
+    private final SessionRegistry registry;
+    private final Function<String, LoopContext> homes;
+    private final Function<String, ClientRecord> clients;
+    private final NodeDelivery nodeDelivery;
+    private final PeerHub hub;
+    private final LongSupplier room;
+    private final ReplicaStore store;
+    private final ReplicaJournal kept;
+    private final LoopReplicator[] copies;
+    private final ReplicaPlacement keeper;
+    private final ScheduledExecutorService thread;
+    private final AtomicBoolean looksSoon = new AtomicBoolean();
+    private final Map<Long, InboxRecovery> loading = new ConcurrentHashMap<>();
+    private final RecoveryQueue line = new RecoveryQueue();
+    private final ContentLink link;
+
+    private final List<Runnable> afterwards = new ArrayList<>();
+    private boolean hasPlaced;
+
+    /** Whether this node follows the shared state of a cluster. */
+    private volatile boolean isMember;
+
+    private volatile boolean rests;
+
+    /**
+     * The mover of this node.
+     *
+     * @param homes the loop for the session of a client that comes without a connection
+     * @param clients what is known of a client now, or null; any thread
+     * @param allClients what is known of all
+     * @param thread the cluster's thread, on which {@link #look} is called
+     */
+    public InboxMover(
+            long ownNode,
+            List<SessionLoop> loops,
+            SessionRegistry registry,
+            Function<String, LoopContext> homes,
+            Function<String, ClientRecord> clients,
+            Supplier<Collection<ClientRecord>> allClients,
+            NodeDelivery nodeDelivery,
+            PeerHub hub,
+            LogSwitch log,
+            ScheduledExecutorService thread) {
+        this.ownNode = ownNode;
+        this.registry = registry;
+        this.homes = homes;
+        this.clients = clients;
+        this.nodeDelivery = nodeDelivery;
+        this.hub = hub;
+        MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
+        this.room = () -> budget.hasPlenty() ? budget.free() : 0;
+        this.store = new ReplicaStore(nodeDelivery.journal(), clients);
+        this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room, this::requestResend);
+
+        this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
+        this.copies = new LoopReplicator[loops.size()];
+        for (SessionLoop loop : loops) {
+            copies[loop.index()] =
+                    new LoopReplicator(loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients));
+        }
+        this.keeper = new ReplicaPlacement(clients, allClients, this::fill, log, this::lookSoon);
+        this.thread = thread;
+        hub.whenSilenceChanges(() -> {
+            onLoops(LoopReplicator::unblock);
+            lookSoon();
+        });
+    }
+
+    long ownNode() {
+        return ownNode;
+    }
+
+    ReplicaStore store() {
+        return store;
+    }
+
+    /** The same copies in the journal of this node. */
+    public ReplicaJournal kept() {
+        return kept;
+    }
+
+    /** The journal of this node. */
+    NodeJournal journal() {
+        return nodeDelivery.journal();
+    }
+
+    InboxLoader newLoader() {
+        return new InboxLoader(new MemoryQuota(room.getAsLong() / MEMORY_PARTS), true);
+    }
+
+    LoopReplicator on(SessionLoop loop) {
+        return copies[loop.index()];
+    }
+
+    boolean hears(long node) {
+        return node == ownNode || hub.hears(node);
+    }
+
+    /** Where the inbox of a client is kept, or null; any thread. */
+    public InboxPlace place(String clientId) {
+        ClientRecord client = clients.apply(clientId);
+        return client == null ? null : client.inbox();
+    }
+
+    // ---- who keeps copies
+
+    private void lookSoon() {
+        lookIn(0);
+    }
+
+    private void lookIn(long millis) {
+        if (looksSoon.compareAndSet(false, true)) {
+            thread.schedule(this::lookAsAsked, millis, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void lookAsAsked() {
+        looksSoon.set(false);
+        look();
+        if (!rests && keeper.hasMore()) {
+            lookIn(AGAIN_MILLIS);
+        }
+    }
+
+    /** Whether this node is without a network for a moment: then it is not the others that are silent. Any thread. */
+    public void rest(boolean isResting) {
+        rests = isResting;
+    }
+
+    /** Looks whether each inbox of this node has two copies, and does something about it; the cluster's thread. */
+    public void look() {
+        if (rests) {
+            return;
+        }
+        if (isMember) {
+            List<NodeRef> heard =
+                    hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
+            keeper.look(hub.own(), heard);
+        } else {
+            keeper.forget();
+        }
+    }
+
+    /** Whether sessions would be gone with this node; the cluster's thread. */
+    public boolean hasOnlyCopies() {
+        look();
+        return isMember && !hub.peers().isEmpty() && (keeper.single() > 0 || keeper.onlyHere() > 0);
+    }
+
+    private void fill(String clientId, long configuration, Set<Long> nodes, Consumer<Boolean> done) {
+        Session session = registry.get(clientId);
+        if (session == null) {
+            done.accept(false);
+            return;
+        }
+        session.loop().execute(() -> {
+            ReplicaSet inbox = session.replicas();
+            if (inbox == null || inbox.hasEnded()) {
+                done.accept(false);
+            } else {
+                inbox.fill(configuration, nodes, done);
+            }
+        });
+    }
+
+    // ---- sessions that begin here
+
+    @Override
+    public boolean begin(Session session) {
+        ClientRecord client = clients.apply(session.clientId());
+        InboxPlace place = client == null || client.owner().id() != ownNode ? null : client.inbox();
+        if (place == null || session.epoch() < place.id() || session.residence().isRecovering()) {
+            return false;
+        }
+        lead(session, place);
+        return true;
+    }
+
+    @Override
+    public List<Long> silentNodes() {
+        return hub.silentNodes();
+    }
+
+    /** This node is the primary, with what the session holds. */
+    private void lead(Session session, InboxPlace place) {
+        Owner owner = Owner.ofInbox(place.id());
+        InboxLog log = session.inbox().log();
+        boolean beginsHere = log == null && session.epoch() == place.id() && place.id() == place.term();
+        if (log == null) {
+            log = InboxLog.committed(
+                    RecordSet.empty(journal(), owner),
+                    nodeDelivery.on(session.loop()).persistence().journal());
+        } else {
+            log.records().assign(owner);
+            log.touch();
+        }
+        // the replicas of a session that has just begun are as empty as it is
+        session.lead(
+                log, on(session.loop()).lead(session.clientId(), place, log, beginsHere ? place.copies() : List.of()));
+    }
+
+    // ---- what the shared state says
+
+    @Override
+    public void placed(ClientRecord client) {
+
+        store.placed(client, ownNode);
+        keeper.placed(client);
+        hasPlaced = true;
+        Session session = client.owner().id() == ownNode ? registry.get(client.clientId()) : null;
+        if (session != null) {
+            session.loop().execute(() -> placed(session));
+        }
+    }
+
+    private void placed(Session session) {
+        InboxPlace place = place(session.clientId());
+        if (place == null || session.isEnded()) {
+            return;
+        }
+        ReplicaSet inbox = session.replicas();
+        if (inbox != null && inbox.term() == place.term()) {
+            inbox.placed(place);
+        } else if (!session.isReplicated() && place.term() == place.id() && session.epoch() < place.id()) {
+            // the session is older than its copies, and has always been here
+            lead(session, place);
+        }
+    }
+
+    /** A client has another node; {@code oldOwner} may be an earlier life of this one. */
+    @Override
+    public void moved(ClientRecord client, NodeRef oldOwner) {
+        Session session = oldOwner.id() == ownNode ? registry.get(client.clientId()) : null;
+        if (session != null) {
+            session.residence().disown();
+        }
+        if (client.inbox() == null) {
+            // a node has joined with a newer connection of a clean client
+            Optional.ofNullable(session).ifPresent(this::takeOver);
+            return;
+        }
+        if (oldOwner.id() == ownNode) {
+            leaves(client.inbox(), session);
+        }
+        if (client.owner().id() == ownNode) {
+            comes(client, oldOwner.id());
+        }
+    }
+
+    /** Ends a session whose client the shared state knows elsewhere, or not at all. */
+    void takeOver(Session session) {
+        registry.remove(session);
+        session.loop().execute(() -> session.end(ReasonCode.SESSION_TAKEN_OVER, "the session ended elsewhere"));
+    }
+
+    private void leaves(InboxPlace place, Session session) {
+        store.expect(place.id());
+        if (session == null) {
+            store.surrendered(place.id(), null);
+            return;
+        }
+        registry.remove(session);
+        SessionLoop home = session.loop();
+        afterwards.add(() -> home.execute(() ->
+                // a DISCONNECT that has come counts, even if nobody has read that yet
+                home.afterInput(() ->
+                        store.surrendered(place.id(), session.surrender("the client belongs to another node now")))));
+    }
+
+    private void comes(ClientRecord client, long before) {
+        Optional.ofNullable(registry.get(client.clientId())).ifPresent(this::takeOver);
+        // not the current index: if this node has just joined, others have sent messages here since the term began
+        long term = client.inbox().term();
+        Session session = Session.recovering(client.clientId(), homes.apply(client.clientId()), client.epoch(), term);
+        registry.replace(session);
+        StateInstaller.adopt(client, session);
+        InboxRecovery next = new InboxRecovery(this, session, client.inbox(), before);
+        loading.put(next.inbox(), next);
+        nodeDelivery.on(session.loop()).persistence().journal().hasSessions();
+        afterwards.add(() -> session.loop().execute(() -> {
+            if (client.isOnline()) {
+                next.begin();
+            } else {
+                line.add(next);
+            }
+        }));
+    }
+
+    void loaded(InboxRecovery done) {
+        loading.remove(done.inbox(), done);
+        line.next(done);
+    }
+
+    /** Whether something is still wanted: not if the session waits for more by now, or there is no cluster any more. */
+    boolean isLoading(InboxRecovery some) {
+        return loading.get(some.inbox()) == some;
+    }
+
+    /** Nobody answers: others need not wait for that. */
+    void isLate(InboxRecovery waiting) {
+        line.next(waiting);
+    }
+
+    @Override
+    public boolean hasMoved(String clientId, long index) {
+        InboxPlace place = place(clientId);
+        return place != null && place.term() > Math.max(index, place.id());
+    }
+
+    @Override
+    public void hurry(Session session) {
+        InboxPlace place = place(session.clientId());
+        if (place != null) {
+            line.hurry(session.clientId(), place.id());
+        }
+    }
+
+    @Override
+    public void removed(ClientRecord client, Removal why) {
+        if (client.inbox() != null) {
+            store.removed(client);
+            keeper.removed(client, why);
+        }
+        Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;
+        if (session != null) {
+            session.loop().execute(() -> Optional.ofNullable(session.replicas()).ifPresent(ReplicaSet::goOnAlone));
+        }
+    }
+
+    @Override
+    public void nodeUp(NodeRef node) {
+        if (node.id() != ownNode) {
+            afterwards.add(() -> onLoops(loop -> loop.restarted(node.id())));
+        }
+    }
+
+    @Override
+    public void nodeGone(NodeRef node, Gone how) {
+        if (node.id() != ownNode) {
+            afterwards.add(() -> onLoops(loop -> loop.restarted(node.id())));
+        }
+    }
+
+    private void onLoops(Consumer<LoopReplicator> action) {
+        for (LoopReplicator loop : copies) {
+            loop.loop().execute(() -> action.accept(loop));
+        }
+    }
+
+    /**
+     * What has to be told when the routes have changed: until then messages may still find a session here, and be taken for
+     * accepted.
+     */
+    public StateObserver late() {
+        return new StateObserver() {
+            @Override
+            public void end(long newIndex) {
+                proceed();
+                if (hasPlaced) {
+                    hasPlaced = false;
+                    lookSoon();
+                }
+            }
+        };
+    }
+
+    private void proceed() {
+        if (!afterwards.isEmpty()) {
+            afterwards.forEach(Runnable::run);
+            afterwards.clear();
+        }
+    }
+
+    // ---- another state is behind the broker
+
+    /**
+     * A state takes the place of another one; before its routes do.
+     *
+     * @return whether the client of a session has copies, and this has seen to the session
+     */
+    boolean install(ClientRecord client, Session session) {
+        InboxPlace place = client.inbox();
+        if (place == null) {
+            return false;
+        }
+
+        boolean isHere = client.owner().id() == ownNode;
+        if (isHere && session != null && isOfTerm(session, place)) {
+            StateInstaller.adopt(client, session);
+            session.loop().execute(() -> placed(session));
+        } else if (isHere && session != null && !session.isReplicated() && place.term() == place.id()) {
+            // it has begun here, or this node brings it into the cluster
+            StateInstaller.adopt(client, session);
+            session.loop().execute(() -> {
+                if (!session.isReplicated() && !session.isEnded()) {
+                    lead(session, place);
+                    placed(session);
+                }
+            });
+        } else {
+            if (session != null) {
+                leaves(place, session);
+            }
+            if (isHere) {
+                comes(client, ownNode);
+            }
+        }
+        return true;
+    }
+
+    private static boolean isOfTerm(Session session, InboxPlace place) {
+        ReplicaSet replicas = session.replicas();
+        return replicas != null && replicas.term() == place.term()
+                || session.residence().isOwnedSince(place.term());
+    }
+
+    /** All sessions are where they belong: what this node is not named for goes. */
+    public void follow(BrokerState state, NodeRef own) {
+        store.follow(state.clients(), own);
+        proceed();
+        isMember = true;
+        lookSoon();
+    }
+
+    /** The other nodes can be reached from now on: what sessions had for them goes there. */
+    public void joined() {
+        onLoops(LoopReplicator::unblock);
+    }
+
+    /** This node goes on without some clients. If nobody has taken them over, what their sessions hold stays here as a copy. */
+    public void leaveBehind(List<ClientRecord> some) {
+        for (ClientRecord client : some) {
+            Session session = registry.get(client.clientId());
+            if (session != null) {
+                leaves(client.inbox(), session);
+            }
+        }
+        proceed();
+    }
+
+    /** There is no cluster any more. */
+    public void leave() {
+        isMember = false;
+        journal().setReplicated(false);
+        loading.clear();
+        line.clear();
+        registry.all().forEach(session -> session.loop().execute(session::goOnAlone));
+    }
+
+    // ---- what other nodes say
+
+    /** Another node has sent changes of the copies that this one keeps. */
+    public void onCopies(CopiesProto changes) {
+        changes.getChangesList().forEach(store::take);
+        if (changes.getResendTo() != 0) {
+            onLoops(loop -> loop.resend(changes.getResendTo()));
+        }
+    }
+
+    private void requestResend() {
+        LoopReplicator first = copies[0];
+        store.primaries().stream().filter(node -> node != ownNode).forEach(node -> first.loop()
+                .execute(() -> first.requestResend(node)));
+    }
+
+    /** The way to what other nodes have of inboxes. */
+    ContentLink link() {
+        return link;
+    }
+
+    /** Another node asks for what sessions hold, or answers. */
+    public void onContents(long fromNode, ContentsProto contents, LoopDelivery delivery) {
+        link.onContents(fromNode, contents, delivery.loop());
+    }
+
+    /** The session that waits for what an inbox has, or null. */
+    private InboxRecovery loading(long inbox) {
+        return loading.get(inbox);
+    }
+
+    /** A message has followed its client to the session that this node had at an index. */
+    public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
+        // if the client has moved on, the sender learns that before it counts the message as accepted
+        delivery.persistence().track(message);
+        Session session = registry.get(follow.getClientId());
+        if (session != null && session.takes(index)) {
+            QueuedProto entry = follow.getEntry();
+            QoS qos = QueuedMessages.qos(entry);
+            boolean retain = QueuedMessages.retain(entry);
+            int[] ids = QueuedMessages.ids(entry.getSubscriptionIdsList());
+            Share share = QueuedMessages.share(entry);
+            delivery.after(session.loop(), message, () -> session.deliverFollowing(message, qos, retain, ids, share));
+        }
+    }
+
+    /** How many sessions wait for their content; any thread. */
+    public int recovering() {
+        return loading.size();
+    }
+}

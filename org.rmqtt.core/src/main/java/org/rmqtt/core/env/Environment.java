@@ -1,0 +1,66 @@
+package org.rmqtt.core.env;
+
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * The only source of time, randomness and threads in the core, so that the simulator can replace all of them. Thread-safe.
+ */
+public interface Environment {
+    /** The monotonic clock. */
+    long nanoTime();
+
+    /** The wall clock. */
+    long currentTimeMillis();
+
+    /** A random number; not for secrets. */
+    long randomLong();
+
+    /** A random number from 0 to before {@code bound}. */
+    default int randomInt(int bound) {
+        return Math.floorMod(randomLong(), bound);
+    }
+
+    /** An identifier that cannot be guessed. */
+    UUID randomUuid();
+
+    /** The largest heap that this process may have. */
+    long maxHeapBytes();
+
+    /** A new executor. With one thread it runs tasks in order. After its shutdown it discards them. */
+    ScheduledExecutorService newExecutor(String name, int threads);
+
+    /** Runs a task after a delay, on a shared timer. The task must not block. */
+    Future<?> schedule(Runnable task, long delayMillis);
+
+    /**
+     * Blocks until a future is done. Never call it on a session loop.
+     *
+     * @return false after a timeout or an interrupt
+     */
+    boolean await(CompletableFuture<?> future, long timeoutMillis);
+
+    /** Blocks until a future is done, and returns its result or throws its failure. Never call it on a session loop. */
+    <T> T join(CompletableFuture<T> future);
+
+    /** Completes a future with a fallback value after a timeout, and returns it. */
+    default <T> CompletableFuture<T> withTimeout(CompletableFuture<T> future, T fallback, long timeoutMillis) {
+        return onTimeout(future, () -> future.complete(fallback), timeoutMillis);
+    }
+
+    /** Fails a future with a {@link TimeoutException} after a timeout, and returns it. */
+    default <T> CompletableFuture<T> failOnTimeout(CompletableFuture<T> future, long timeoutMillis) {
+        return onTimeout(future, () -> future.completeExceptionally(new TimeoutException()), timeoutMillis);
+    }
+
+    private <T> CompletableFuture<T> onTimeout(CompletableFuture<T> future, Runnable action, long timeoutMillis) {
+        if (!future.isDone()) {
+            Future<?> timer = schedule(action, timeoutMillis);
+            future.whenComplete((result, failure) -> timer.cancel(false));
+        }
+        return future;
+    }
+}

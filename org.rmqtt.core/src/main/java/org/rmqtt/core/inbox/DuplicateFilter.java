@@ -1,0 +1,146 @@
+package org.rmqtt.core.inbox;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.wire.KeptProto;
+
+/**
+ * Recognises the messages that a session has already accepted. The QoS 2 messages of one connection are numbered in sequence, so
+ * one {@link SequenceWindow} covers them; a will or a delayed message has a sequence of its own. Confined to the session's loop.
+ */
+final class DuplicateFilter {
+    /** A filter may always have so many windows; more only while its loop has memory for them. */
+    static final int GUARANTEED_WINDOWS = 256;
+
+    static final int MAX_WINDOWS = 65_536;
+    private static final int MAX_RECENT = 65_536;
+
+    /** For so long after a failover a sender may still repeat a message. */
+    private static final long RECENT_MINUTES = 2;
+
+    private final LoopInboxes loop;
+
+    /** By the high bits of the numbers; the least recently used comes first. */
+    private final Map<Long, Sequence> sequences = new LinkedHashMap<>(2, 0.75f, true);
+
+    /** Messages of any QoS that have followed the session from its previous node; null if there are none. */
+    private Set<Long> recent;
+
+    private static final class Sequence {
+        final SequenceWindow window = new SequenceWindow();
+
+        /** The highest number that the record covers: later messages may not be written yet. */
+        long recorded;
+
+        long record;
+    }
+
+    DuplicateFilter(LoopInboxes loop) {
+        this.loop = loop;
+    }
+
+    private static long key(long number) {
+        return number >>> MessageNumbers.ROW_BITS;
+    }
+
+    /**
+     * Whether the session has accepted a message.
+     *
+     * @param isOnce whether the number belongs to a sequence
+     */
+    boolean contains(long number, boolean isOnce) {
+        if (recent != null && recent.contains(number)) {
+            return true;
+        }
+        Sequence sequence = isOnce ? sequences.get(key(number)) : null;
+        if (sequence == null) {
+            return false;
+        }
+        // only a paused node of a cluster repeats a message that is older than the window
+        return sequence.window.isBefore(number) ? loop.journal().node().isReplicated() : sequence.window.has(number);
+    }
+
+    /** Whether a later message of the same sequence was accepted before this one. */
+    boolean isOvertaken(long number) {
+        Sequence sequence = sequences.get(key(number));
+        return sequence != null && !sequence.window.isNewest(number);
+    }
+
+    /** Notes a message of a sequence, in memory. {@code log} is null for a session that is not persistent. */
+    void add(long number, InboxLog log) {
+        sequence(number, log).window.add(number);
+    }
+
+    /** Notes a message that another sender may bring again soon. */
+    void addRecent(long number) {
+        if (recent == null) {
+            recent = new LinkedHashSet<>();
+            loop.journal().loop().schedule(() -> recent = null, RECENT_MINUTES, TimeUnit.MINUTES);
+        }
+        recent.add(number);
+        if (recent.size() > MAX_RECENT) {
+            recent.remove(recent.iterator().next());
+            loop.countForgottenWindow();
+        }
+    }
+
+    /** Persists that the client has a message whose entry is about to be dropped; all earlier entries must be written. */
+    void record(long number, InboxLog log) {
+        Sequence sequence = sequence(number, log);
+        sequence.window.add(number);
+        sequence.recorded = sequence.recorded == 0 ? number : Math.max(sequence.recorded, number);
+        long before = sequence.record;
+        sequence.record = log.append(RawRecord.of(KeptProto.newBuilder()
+                .setTaken(sequence.recorded)
+                .setMissing(sequence.window.missing(sequence.recorded))));
+        log.drop(before);
+    }
+
+    /** Restores a record that {@link #record} has written. */
+    void restore(long record, KeptProto proto, InboxLog log) {
+        Sequence sequence = sequence(proto.getTaken(), log);
+        sequence.window.add(proto.getTaken(), proto.getMissing());
+        log.drop(sequence.record);
+        sequence.recorded = proto.getTaken();
+        sequence.record = record;
+    }
+
+    private Sequence sequence(long number, InboxLog log) {
+        Sequence sequence = sequences.get(key(number));
+        if (sequence != null) {
+            return sequence;
+        }
+        if (sequences.size() >= GUARANTEED_WINDOWS) {
+            if (sequences.size() >= MAX_WINDOWS || loop.hasTooManyWindows()) {
+                forgetOldest(log);
+            } else {
+                loop.addExtraWindows(1);
+            }
+        }
+        sequence = new Sequence();
+        sequences.put(key(number), sequence);
+        return sequence;
+    }
+
+    private void forgetOldest(InboxLog log) {
+        Iterator<Sequence> oldest = sequences.values().iterator();
+        long record = oldest.next().record;
+        oldest.remove();
+        if (record != 0) {
+            log.drop(record);
+        }
+        loop.countForgottenWindow();
+    }
+
+    /** The session is gone from this node. */
+    void clear() {
+        loop.addExtraWindows(-Math.max(0, sequences.size() - GUARANTEED_WINDOWS));
+        sequences.clear();
+        recent = null;
+    }
+}

@@ -1,0 +1,97 @@
+package org.rmqtt.core.inbox;
+
+import java.util.Arrays;
+import java.util.function.LongPredicate;
+import java.util.stream.IntStream;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.wire.KeptEntryProto;
+
+/** What recovery has to know about each entry of an inbox, in 15 bytes: there may be more entries than fit into memory. */
+final class EntryIndex {
+    private static final int ONCE = 1;
+    private static final int SHARED_SUBSCRIPTION = 2;
+    private static final int QOS2 = 4;
+
+    private long[] records = new long[1];
+
+    /** Relative to {@link #firstOrder}. */
+    private int[] orders = new int[1];
+
+    private char[] packetIds = new char[1];
+    private byte[] flags = new byte[1];
+
+    /** Null while no entry has a number for the duplicate filter. */
+    private long[] filterNumbers;
+
+    private long firstOrder;
+    private int size;
+
+    int size() {
+        return size;
+    }
+
+    void add(long record, KeptEntryProto entry, long filterNumber, boolean isOnce) {
+        firstOrder = size == 0 ? entry.getOrder() : firstOrder;
+        if (size == records.length) {
+            int capacity = size + size / 2 + 1;
+            records = Arrays.copyOf(records, capacity);
+            orders = Arrays.copyOf(orders, capacity);
+            packetIds = Arrays.copyOf(packetIds, capacity);
+            flags = Arrays.copyOf(flags, capacity);
+            filterNumbers = filterNumbers == null ? null : Arrays.copyOf(filterNumbers, capacity);
+        }
+        records[size] = record;
+        orders[size] = (int) (entry.getOrder() - firstOrder);
+        packetIds[size] = (char) entry.getPacketId();
+        flags[size] = (byte) ((isOnce ? ONCE : 0)
+                | (entry.getShare().isEmpty() ? 0 : SHARED_SUBSCRIPTION)
+                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0));
+        if (filterNumber != 0) {
+            filterNumbers = filterNumbers == null ? new long[records.length] : filterNumbers;
+            filterNumbers[size] = filterNumber;
+        }
+        size++;
+    }
+
+    /** The indexes of the entries whose records pass a test, in the order of the queue. */
+    int[] inOrder(LongPredicate exists) {
+        int[] indexes =
+                IntStream.range(0, size).filter(i -> exists.test(records[i])).toArray();
+        if (IntStream.range(1, indexes.length).allMatch(i -> orders[indexes[i - 1]] <= orders[indexes[i]])) {
+            return indexes;
+        }
+        return Arrays.stream(indexes)
+                .mapToLong(i -> (long) orders[i] << Integer.SIZE | i)
+                .sorted()
+                .mapToInt(key -> (int) key)
+                .toArray();
+    }
+
+    long record(int i) {
+        return records[i];
+    }
+
+    long order(int i) {
+        return firstOrder + orders[i];
+    }
+
+    int packetId(int i) {
+        return packetIds[i];
+    }
+
+    long filterNumber(int i) {
+        return filterNumbers == null ? 0 : filterNumbers[i];
+    }
+
+    boolean isOnce(int i) {
+        return (flags[i] & ONCE) != 0;
+    }
+
+    boolean isQos2(int i) {
+        return (flags[i] & QOS2) != 0;
+    }
+
+    boolean isBySharedSubscription(int i) {
+        return (flags[i] & SHARED_SUBSCRIPTION) != 0;
+    }
+}

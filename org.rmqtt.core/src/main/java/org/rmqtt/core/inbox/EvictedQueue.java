@@ -1,0 +1,153 @@
+package org.rmqtt.core.inbox;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The queued messages of a session that are only in the journal, the oldest first. Confined to the session's loop. */
+public final class EvictedQueue {
+    private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
+
+    /** What a record takes in its {@link RecordTable}. */
+    private static final int RECORD_BYTES = 12;
+
+    private static final int RUN_BYTES = 32;
+
+    private final Inbox inbox;
+    private final NumberQueue numbers = new NumberQueue();
+    private long weight;
+    private boolean hasShares;
+
+    /** An empty queue for a persistent inbox. */
+    public EvictedQueue(Inbox inbox) {
+        this.inbox = inbox;
+    }
+
+    /** How many messages there are. */
+    public int size() {
+        return numbers.size();
+    }
+
+    /** Whether there is no message. */
+    public boolean isEmpty() {
+        return numbers.size() == 0;
+    }
+
+    /** Whether any message may have come by a shared subscription. */
+    public boolean hasShares() {
+        return hasShares;
+    }
+
+    /**
+     * Evicts a message from memory; false if the journal does not have it durably.
+     *
+     * @param isFirst whether it is older than all messages here, and not newer
+     */
+    public boolean add(InboxEntry entry, boolean isFirst) {
+        long number = entry.evict();
+        if (number != 0 && isFirst) {
+            numbers.addFirst(number);
+            hasShares |= entry.share() != null;
+            weigh();
+        } else if (number != 0) {
+            addLast(number, entry.share() != null);
+        }
+        return number != 0;
+    }
+
+    void addLast(long number, boolean isBySharedSubscription) {
+        numbers.addLast(number);
+        hasShares |= isBySharedSubscription;
+        weigh();
+    }
+
+    private void weigh() {
+        long now = (long) RECORD_BYTES * numbers.size() + (long) RUN_BYTES * numbers.runs();
+        inbox.delivery().memory().weigh((int) (now - weight));
+        weight = now;
+    }
+
+    private long removeFirst() {
+        long number = numbers.removeFirst();
+        weigh();
+        return number;
+    }
+
+    /**
+     * Removes the oldest messages and reads them back; the node must have a journal.
+     *
+     * @param taker gets them on the loop, without those that are lost
+     */
+    public void read(int count, Journal journal, Consumer<List<InboxEntry>> taker) {
+        RecordSet records = inbox.log().records();
+        records.attach();
+        List<RecordRef> wanted = new ArrayList<>(count);
+        for (int i = 0; i < count; i++) {
+            Optional.ofNullable(records.get(removeFirst())).ifPresent(wanted::add);
+        }
+        RecordReader.read(
+                journal, wanted, found -> inbox.journal().loop().execute(() -> taker.accept(load(wanted, found))));
+    }
+
+    private List<InboxEntry> load(List<RecordRef> wanted, List<StoredRecord> found) {
+        InboxLog log = inbox.log();
+        if (log.isSurrendered()) {
+            return List.of();
+        }
+        List<InboxEntry> entries = new ArrayList<>(found.size());
+        Iterator<StoredRecord> rest = found.iterator();
+        StoredRecord next = rest.hasNext() ? rest.next() : null;
+        for (RecordRef record : wanted) {
+            InboxEntry entry = null;
+            if (next != null && next.number() == record.number()) {
+                entry = parse(next);
+                next = rest.hasNext() ? rest.next() : null;
+            }
+            if (entry == null) {
+                log.drop(record.number());
+            } else if (log.records().load(record.number(), entry)) {
+                entries.add(entry);
+            }
+        }
+        if (entries.size() < wanted.size()) {
+            LOG.error(
+                    "Lost {} queued messages: their journal records are missing or damaged",
+                    wanted.size() - entries.size());
+        }
+        return entries;
+    }
+
+    private InboxEntry parse(StoredRecord record) {
+        try {
+            KeptEntryProto proto = KeptProto.parseFrom(record.bytes()).getEntry();
+            Message message = record.payload() == null ? WireMessages.decode(proto.getContent()) : record.payload();
+            return InboxEntry.recovered(inbox, record.number(), proto, message, record.isShared());
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    /** Drops the oldest messages. */
+    public void drop(int count) {
+        for (int i = 0; i < count; i++) {
+            inbox.log().drop(removeFirst());
+        }
+    }
+
+    /** Another node continues the session: forgets the messages, whose records stay. */
+    public void forget() {
+        while (!isEmpty()) {
+            removeFirst();
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package org.rmqtt.core.inbox;
+
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.journal.LoopJournal;
+import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.routing.Share;
+import org.rmqtt.wire.KeptOwedProto;
+import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptSentProto;
+
+/**
+ * What a session stores so that it survives its process and its node: queued and in-flight messages, unreleased QoS 2 packet
+ * identifiers, and the duplicate filter. Without a {@link InboxLog log} nothing is stored. Confined to the session's loop.
+ */
+public final class Inbox {
+    private final LoopInboxes loop;
+
+    /** Null unless the session is persistent and its content is here. */
+    private InboxLog log;
+
+    private boolean isRecovering;
+    private long order;
+
+    /** The record that says which messages the client may have received. */
+    private long sentRecord;
+
+    // null until they are needed
+    private DuplicateFilter duplicates;
+    private ReceivedPublishes received;
+
+    /**
+     * An inbox that stores nothing yet.
+     *
+     * @param isRecovering whether its content is to come from a replica; until then entries only make their publishers wait
+     */
+    public Inbox(LoopInboxes loop, boolean isRecovering) {
+        this.loop = loop;
+        this.isRecovering = isRecovering;
+    }
+
+    /** The log, or null. */
+    public InboxLog log() {
+        return log;
+    }
+
+    LoopJournal journal() {
+        return loop.journal();
+    }
+
+    LoopDelivery delivery() {
+        return loop.delivery();
+    }
+
+    DuplicateFilter duplicates() {
+        duplicates = duplicates == null ? new DuplicateFilter(loop) : duplicates;
+        return duplicates;
+    }
+
+    /** The QoS 2 messages that the client has published. */
+    public ReceivedPublishes received() {
+        received = received == null ? new ReceivedPublishes(this) : received;
+        return received;
+    }
+
+    /** Stores to a log from now on. */
+    public void open(InboxLog newLog) {
+        log = newLog;
+        isRecovering = false;
+    }
+
+    /** Continues with recovered content, and returns what the session has to queue. */
+    public RecoveredContent open(InboxLog newLog, InboxLoader loader) {
+        open(newLog);
+        return loader.restore(this);
+    }
+
+    void restored(long lastOrder, long lastSentRecord) {
+        order = lastOrder;
+        sentRecord = lastSentRecord;
+    }
+
+    /** Whether there is a log. */
+    public boolean isPersistent() {
+        return log != null;
+    }
+
+    /** Whether a delivery with this QoS gets an entry. */
+    public boolean stores(QoS qos) {
+        return (log != null || isRecovering) && qos != QoS.AT_MOST_ONCE;
+    }
+
+    /** Runs an action when all changes until now are committed; at once if there is no log. */
+    public void whenCommitted(Runnable action) {
+        if (log == null) {
+            action.run();
+        } else {
+            log.whenCommitted(action);
+        }
+    }
+
+    // ---- messages for the client
+
+    /** A new entry, which is neither placed nor written. If the message is being routed, its publisher waits for the entry. */
+    public InboxEntry hold(Message message, QoS qos, boolean retain, int[] subscriptionIds, Share share) {
+        return new InboxEntry(
+                this,
+                message,
+                qos,
+                retain,
+                subscriptionIds,
+                share,
+                delivery().persistence().pending(message));
+    }
+
+    /**
+     * Puts an entry behind all others, and has it written.
+     *
+     * @param isUrgent false if the client is likely to acknowledge it before the journal would have it
+     */
+    public void append(InboxEntry entry, int packetId, boolean isUrgent) {
+        entry.place(packetId, ++order);
+        journal().add(entry, isUrgent);
+        Message message = entry.message();
+        if (MessageHeader.isOnce(message) && duplicates().isOvertaken(MessageNumbers.of(message, entry.share()))) {
+            // the filter's record of the later message is going to cover this one too
+            journal().appendAll();
+        }
+    }
+
+    /** An entry for a QoS 2 message that the client had received before the session became persistent. */
+    public InboxEntry released(int packetId) {
+        InboxEntry entry = new InboxEntry(this, null, QoS.EXACTLY_ONCE, false, null, null, null);
+        entry.place(packetId, 0);
+        entry.received(() -> {});
+        return entry;
+    }
+
+    /** Whether entries may be left to the journal when memory is short. */
+    public boolean mayEvict() {
+        return log != null && journal().node().latest() != null;
+    }
+
+    /** The client is connected, and has at most so many messages in flight. */
+    public void attached(int window) {
+        writeSent(KeptSentProto.newBuilder().setWindow(window));
+    }
+
+    /** The client has disconnected; messages up to this packet identifier had been sent, or none if it is 0. */
+    public void detached(int packetId) {
+        writeSent(KeptSentProto.newBuilder().setPacketId(packetId));
+    }
+
+    private void writeSent(KeptSentProto.Builder sent) {
+        if (log != null) {
+            long before = sentRecord;
+            sentRecord = log.append(RawRecord.of(KeptProto.newBuilder().setSent(sent)));
+            log.drop(before);
+        }
+    }
+
+    /** Tells the next primary which retained messages are still pending for the client. */
+    public void appendPendingRetained(KeptOwedProto pending) {
+        log.append(RawRecord.of(KeptProto.newBuilder().setOwed(pending)));
+    }
+
+    // ---- duplicates
+
+    /**
+     * Notes a message in the duplicate filter. Only a persistent session or a session of a cluster can get a message twice.
+     *
+     * @param mayRepeat whether another sender may bring the message again whatever its QoS, as happens around a failover
+     * @return false if the session has accepted the message before
+     */
+    public boolean admit(Message message, Share share, boolean mayRepeat) {
+        boolean isOnce = MessageHeader.isOnce(message);
+        if (!isOnce && !mayRepeat
+                || message.number() == 0
+                || log == null && !journal().node().isReplicated()) {
+            return true;
+        }
+        long number = MessageNumbers.of(message, share);
+        if (duplicates().contains(number, isOnce)) {
+            return false;
+        }
+        if (isOnce) {
+            duplicates.add(number, log);
+        } else {
+            duplicates.addRecent(number);
+        }
+        return true;
+    }
+
+    /** Settles the entry of a duplicate when the original is committed, so that the duplicate's publisher waits for that. */
+    public void settleDuplicate(InboxEntry duplicate) {
+        // the original may still be deferred
+        journal().appendAll();
+        whenCommitted(duplicate::settle);
+    }
+
+    void recordDelivered(long number) {
+        if (log != null && log.isOpen()) {
+            duplicates().record(number, log);
+        }
+    }
+
+    // ---- the end
+
+    /** Frees the duplicate filter; the records stay for the next primary. */
+    public void leave() {
+        if (duplicates != null) {
+            duplicates.clear();
+        }
+    }
+
+    /** The session has ended: drops its records. */
+    public void end() {
+        leave();
+        if (log != null) {
+            log.end();
+        }
+    }
+}

@@ -1,0 +1,251 @@
+package org.rmqtt.core.inbox;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.LongFunction;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.journal.Payload;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptOwedProto;
+import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptSentProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Turns the records of one replica into the content of a session, after a restart or a failover. Messages for which there is no
+ * memory stay in the journal. Used by one thread at a time.
+ */
+public final class InboxLoader {
+    private static final Logger LOG = LoggerFactory.getLogger(InboxLoader.class);
+
+    /** What a message takes in memory beside its bytes. */
+    static final int OVERHEAD = 500;
+
+    private final MemoryQuota quota;
+    private final boolean isFailover;
+    private final EntryIndex index = new EntryIndex();
+
+    /** The entries that are in memory, by record. */
+    private final Map<Long, Loaded> loaded = new HashMap<>();
+
+    /** All records that are not entries. */
+    private final SortedMap<Long, KeptProto> others = new TreeMap<>();
+
+    private final List<Long> unreadable = new ArrayList<>(0);
+
+    /** Indexes of the entries in the order of the queue. */
+    private int[] queue;
+
+    /** {@code payload} is null if the message is in the entry. */
+    private record Loaded(KeptEntryProto entry, Message payload, boolean isShared) {}
+
+    /**
+     * A loader without records.
+     *
+     * @param isFailover whether senders may repeat any message of the inbox, and not only those that are delivered once
+     */
+    public InboxLoader(MemoryQuota quota, boolean isFailover) {
+        this.quota = quota;
+        this.isFailover = isFailover;
+    }
+
+    /**
+     * Adds a record.
+     *
+     * @param isInJournal whether its message can be read back later
+     */
+    public void add(StoredRecord record, boolean isInJournal) {
+        try {
+            KeptProto proto = KeptProto.parseFrom(record.bytes());
+            Message payload = record.payload();
+            if (!proto.hasEntry()) {
+                others.put(record.number(), proto);
+                return;
+            }
+            index(record.number(), proto.getEntry(), payload == null ? null : MessageHeader.of(payload));
+            if (quota.take(record.size() + OVERHEAD) || !isInJournal) {
+                loaded.put(record.number(), new Loaded(proto.getEntry(), payload, record.isShared()));
+            }
+        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+            skip(record.number(), e);
+        }
+    }
+
+    /** Adds a record from the scan of the journal; {@code payload} is the one that an entry refers to, or null. */
+    void add(long number, KeptProto record, Payload payload, Message itsMessage) throws InvalidProtocolBufferException {
+        if (!record.hasEntry()) {
+            others.put(number, record);
+            return;
+        }
+        KeptEntryProto entry = record.getEntry();
+        index(number, entry, payload == null ? null : payload.header());
+        if ((payload == null || itsMessage != null)
+                && quota.take(entry.getContent().size() + OVERHEAD)) {
+            loaded.put(number, new Loaded(entry, itsMessage, payload != null));
+        }
+    }
+
+    private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
+        MessageHeader header = known == null ? MessageHeader.parse(entry.getContent()) : known;
+        long filterNumber = header.isOnce() || isFailover ? MessageNumbers.of(header.number(), entry.getShare()) : 0;
+        index.add(number, entry, filterNumber, header.isOnce());
+    }
+
+    private void skip(long number, Exception cause) {
+        LOG.error("Lost record {} of an inbox, which cannot be parsed: {}", number, cause.getMessage());
+        unreadable.add(number);
+    }
+
+    /**
+     * All records have been added: reads the messages that may be in flight, whatever the memory.
+     *
+     * @param records finds a record by its number; null if it has been removed
+     * @param done runs on any thread; never if the journal goes away meanwhile
+     */
+    public void finish(LongFunction<RecordRef> records, Journal journal, Runnable done) {
+        queue = index.inOrder(number -> records.apply(number) != null);
+        others.keySet().removeIf(number -> records.apply(number) == null);
+        List<RecordRef> wanted = Arrays.stream(queue, 0, sentCount(queue))
+                .mapToLong(index::record)
+                .filter(number -> !loaded.containsKey(number))
+                .mapToObj(records)
+                .toList();
+        if (journal == null && RecordReader.needsJournal(wanted)) {
+            return;
+        }
+        RecordReader.read(journal, wanted, found -> {
+            for (StoredRecord record : found) {
+                try {
+                    KeptEntryProto entry = KeptProto.parseFrom(record.bytes()).getEntry();
+                    loaded.put(record.number(), new Loaded(entry, record.payload(), record.isShared()));
+                } catch (InvalidProtocolBufferException e) {
+                    skip(record.number(), e);
+                }
+            }
+            done.run();
+        });
+    }
+
+    /** How many of the oldest entries the client may have received. */
+    private int sentCount(int[] entries) {
+        KeptSentProto last = null;
+        for (KeptProto record : others.values()) {
+            last = record.hasSent() ? record.getSent() : last;
+        }
+        if (last == null || last.getWindow() > 0) {
+            return last == null ? 0 : Math.min(last.getWindow(), entries.length);
+        }
+        for (int i = 0; i < entries.length && last.getPacketId() != 0; i++) {
+            if (index.packetId(entries[i]) == last.getPacketId()) {
+                return i + 1;
+            }
+        }
+        return 0;
+    }
+
+    // ---- on the session's loop
+
+    RecoveredContent restore(Inbox inbox) {
+        InboxLog log = inbox.log();
+        unreadable.forEach(log::drop);
+        List<InboxEntry> released = new ArrayList<>();
+        List<KeptOwedProto> pendingRetained = new ArrayList<>();
+        Set<Integer> releasedIds = new HashSet<>();
+        long sentRecord = 0;
+        for (Map.Entry<Long, KeptProto> each : others.entrySet()) {
+            long number = each.getKey();
+            KeptProto record = each.getValue();
+            log.records().load(number, new RawRecord(record.toByteString()));
+            switch (record.getKindCase()) {
+                case RELEASED -> {
+                    released.add(InboxEntry.released(inbox, number, record.getReleased()));
+                    releasedIds.add(record.getReleased().getPacketId());
+                    if (record.getReleased().getNumber() != 0) {
+                        inbox.duplicates().add(record.getReleased().getNumber(), log);
+                    }
+                }
+                case OWED -> {
+                    pendingRetained.add(record.getOwed());
+                    log.drop(number);
+                }
+                case TAKEN -> inbox.duplicates().restore(number, record, log);
+                case RECEIVED -> inbox.received().restore(number, record.getReceived());
+                case SENT -> {
+                    log.drop(sentRecord);
+                    sentRecord = number;
+                }
+                default -> LOG.warn("Ignored record {} of an inbox: its kind is unknown", number);
+            }
+        }
+        inbox.restored(queue.length == 0 ? 0 : index.order(queue[queue.length - 1]), sentRecord);
+        return restoreQueue(inbox, released, releasedIds, pendingRetained);
+    }
+
+    private RecoveredContent restoreQueue(
+            Inbox inbox, List<InboxEntry> released, Set<Integer> releasedIds, List<KeptOwedProto> pendingRetained) {
+        InboxLog log = inbox.log();
+        int mayBeSent = sentCount(queue);
+        int sent = 0;
+        List<InboxEntry> entries = new ArrayList<>();
+        EvictedQueue evicted = null;
+        Map<Origin, Origin> origins = new HashMap<>();
+        for (int place = 0; place < queue.length; place++) {
+            int i = queue[place];
+            long number = index.record(i);
+            if (place < mayBeSent && index.isQos2(i) && releasedIds.contains(index.packetId(i))) {
+                // a crash came between the record of the PUBREC and the drop of the message
+                log.drop(number);
+                continue;
+            }
+            addToFilter(inbox, i);
+            Loaded found = loaded.remove(number);
+            if (evicted != null || found == null) {
+                evicted = evicted == null ? new EvictedQueue(inbox) : evicted;
+                evicted.addLast(number, index.isBySharedSubscription(i));
+                continue;
+            }
+            try {
+                Message message = found.payload() != null
+                        ? found.payload()
+                        : WireMessages.decode(
+                                found.entry().getContent(), origin -> origins.computeIfAbsent(origin, same -> same));
+                InboxEntry entry = InboxEntry.recovered(inbox, number, found.entry(), message, found.isShared());
+                log.records().load(number, entry);
+                entries.add(entry);
+                sent += place < mayBeSent ? 1 : 0;
+            } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+                skip(number, e);
+                log.drop(number);
+            }
+        }
+        int lastPacketId =
+                released.isEmpty() ? 0 : released.get(released.size() - 1).packetId();
+        for (int i : queue) {
+            lastPacketId = index.packetId(i) == 0 ? lastPacketId : index.packetId(i);
+        }
+        return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained);
+    }
+
+    private void addToFilter(Inbox inbox, int i) {
+        long number = index.filterNumber(i);
+        if (number != 0 && index.isOnce(i)) {
+            inbox.duplicates().add(number, inbox.log());
+        } else if (number != 0) {
+            inbox.duplicates().addRecent(number);
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package org.rmqtt.core.inbox;
+
+import java.util.ArrayDeque;
+import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.journal.LoopJournal;
+
+/**
+ * The records of an inbox at its primary, which numbers them. Every append and drop advances the <em>position</em>. A position is
+ * <em>committed</em> when every replica has synced it: this node's journal, and in a cluster the {@link Followers}. Confined to the
+ * session's loop.
+ */
+public final class InboxLog implements LoopJournal.Syncable {
+    /** The other replicas of an inbox. */
+    public interface Followers {
+        /** The position has advanced; {@code dropped} is the number of the record that was removed, or 0 after an append. */
+        void changed(long dropped);
+
+        /** The highest position that all replicas have, given that of this node; -1 if there is none. */
+        long committed(long synced);
+
+        /** This node has synced more. */
+        void synced();
+
+        /** This node is no longer the primary, or the session has ended. */
+        void end();
+    }
+
+    private enum State {
+        OPEN,
+        ENDED,
+        SURRENDERED
+    }
+
+    private record Waiter(long position, Runnable action) {}
+
+    private final RecordSet records;
+    private final LoopJournal journal;
+    private State state = State.OPEN;
+
+    /** Null on a single node. */
+    private Followers followers;
+
+    private long lastNumber;
+    private long position;
+    private long synced;
+    private long committed;
+    private boolean isSyncRequested;
+    private ArrayDeque<Waiter> waiters;
+
+    private InboxLog(RecordSet records, LoopJournal journal, long committed) {
+        this.records = records;
+        this.journal = journal;
+        this.lastNumber = records.lastNumber();
+        this.synced = committed;
+        this.committed = committed;
+        journal.hasSessions();
+    }
+
+    /** Continues with records that every replica is known to have. */
+    public static InboxLog committed(RecordSet records, LoopJournal journal) {
+        return new InboxLog(records, journal, 0);
+    }
+
+    /** Continues with the records of one replica; nothing is committed until all replicas have confirmed them. */
+    public static InboxLog uncommitted(RecordSet records, LoopJournal journal) {
+        InboxLog log = new InboxLog(records, journal, -1);
+        log.sync();
+        return log;
+    }
+
+    /** The records. */
+    public RecordSet records() {
+        return records;
+    }
+
+    /** The number of the newest record that was appended. */
+    public long lastNumber() {
+        return lastNumber;
+    }
+
+    /** How many changes this primary has made. */
+    public long position() {
+        return position;
+    }
+
+    /** The position that this node has synced; -1 if not even the initial records are. */
+    public long synced() {
+        return synced;
+    }
+
+    /** The committed position; -1 if not even the initial records are committed. */
+    public long committed() {
+        return committed;
+    }
+
+    /** Whether this node is still the primary of a live session. */
+    public boolean isOpen() {
+        return state == State.OPEN;
+    }
+
+    boolean isSurrendered() {
+        return state == State.SURRENDERED;
+    }
+
+    /** Sets the other replicas; null for none. */
+    public void replicateTo(Followers newFollowers) {
+        Followers before = followers;
+        followers = newFollowers;
+        if (before != null) {
+            before.end();
+        }
+        advance();
+    }
+
+    /** Appends a record and returns its number; 0 if the log is closed. */
+    long append(JournalRecord content) {
+        if (!isOpen()) {
+            return 0;
+        }
+        records.add(++lastNumber, content, true);
+        changed(0);
+        return lastNumber;
+    }
+
+    /** Removes a record; 0 stands for none. */
+    void drop(long number) {
+        if (number != 0 && !isSurrendered() && records.remove(number) && isOpen()) {
+            changed(number);
+        }
+    }
+
+    /** The mark has changed: nothing more is committed until that is synced. */
+    public void touch() {
+        changed(0);
+        sync();
+    }
+
+    private void changed(long dropped) {
+        position++;
+        if (followers != null) {
+            followers.changed(dropped);
+        }
+    }
+
+    /**
+     * Runs an action when the current position is committed, or the log closes. In the latter case the senders see to it that the
+     * next primary gets what was not committed.
+     */
+    public void whenCommitted(Runnable action) {
+        if (!isOpen() || committed >= position) {
+            action.run();
+            return;
+        }
+        waiters = waiters == null ? new ArrayDeque<>(2) : waiters;
+        waiters.add(new Waiter(position, action));
+        sync();
+    }
+
+    /** Requests an fsync. Without one, changes that nobody waits for reach the disk with later ones. */
+    public void sync() {
+        if (!isSyncRequested && synced < position) {
+            isSyncRequested = true;
+            journal.sync(this);
+        }
+    }
+
+    @Override
+    public Runnable beginSync() {
+        isSyncRequested = false;
+        long upTo = position;
+        return () -> {
+            synced = Math.max(synced, upTo);
+            advance();
+            if (followers != null) {
+                followers.synced();
+            }
+        };
+    }
+
+    /** Commits what all replicas have now. */
+    public void advance() {
+        committed = Math.max(committed, followers == null ? synced : followers.committed(synced));
+        while (waiters != null && !waiters.isEmpty() && waiters.peek().position() <= committed) {
+            waiters.remove().action().run();
+        }
+        if (waiters != null && waiters.isEmpty()) {
+            waiters = null;
+        }
+    }
+
+    /** The session has ended. Records that are only in the journal are dropped by the queue, which may read them first. */
+    void end() {
+        if (isOpen()) {
+            records.clearLoaded();
+            close(State.ENDED);
+        }
+    }
+
+    /** Another node is the primary: returns the records, which this log no longer touches; null if the log is closed. */
+    public RecordSet surrender() {
+        if (!isOpen()) {
+            return null;
+        }
+        records.evictAll();
+        close(State.SURRENDERED);
+        return records;
+    }
+
+    private void close(State closed) {
+        state = closed;
+        Followers before = followers;
+        followers = null;
+        if (before != null) {
+            before.end();
+        }
+        ArrayDeque<Waiter> left = waiters;
+        waiters = null;
+        if (left != null) {
+            left.forEach(waiter -> waiter.action().run());
+        }
+    }
+}

@@ -1,0 +1,17 @@
+package org.rmqtt.core.inbox;
+
+/** How many bytes of messages recovery may load into memory. Used by one thread at a time. */
+public final class MemoryQuota {
+    private long left;
+
+    /** A quota of so many bytes. */
+    public MemoryQuota(long bytes) {
+        left = bytes;
+    }
+
+    /** Takes bytes from the quota. After one refusal it refuses everything, so that the oldest messages are the ones in memory. */
+    boolean take(long bytes) {
+        left = bytes > left ? -1 : left - bytes;
+        return left >= 0;
+    }
+}

@@ -1,0 +1,148 @@
+package org.rmqtt.core.inbox;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.delivery.SharedPick;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.wire.KeptPickProto;
+import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptReceivedProto;
+
+/**
+ * The QoS 2 messages that the client of a persistent session has published and not released. The record of one holds the
+ * message's number, and is appended before the message is routed. After a crash or a failover nobody knows who has received the
+ * message; if the client publishes it again, it is routed with the same number, and each session's duplicate filter decides.
+ * Confined to the session's loop.
+ */
+public final class ReceivedPublishes {
+    private final Inbox inbox;
+    private final Map<Integer, Received> received = new HashMap<>(2);
+
+    private static final class Received {
+        /** 0 if the message must not be routed again. */
+        long number;
+
+        long record;
+        List<SharedPick> picks = List.of();
+
+        /** What the acknowledgement waits for if this node has routed the message, or null. */
+        Ticket ticket;
+    }
+
+    ReceivedPublishes(Inbox inbox) {
+        this.inbox = inbox;
+    }
+
+    void restore(long record, KeptReceivedProto proto) {
+        Received known = new Received();
+        known.number = proto.getNumber();
+        known.picks = proto.getPicksList().stream()
+                .map(pick -> new SharedPick(pick.getFilter(), pick.getClientId()))
+                .toList();
+        known.record = record;
+        drop(received.put(proto.getPacketId(), known));
+    }
+
+    /** The packet identifiers. */
+    public Set<Integer> packetIds() {
+        return received.keySet();
+    }
+
+    /**
+     * Persists the packet identifier and the chosen members of shared groups.
+     *
+     * @param whenCommitted runs when the message may be routed, if this returns false
+     * @return whether the message may be routed at once. That is so on a single node, whose one journal keeps the order of this
+     *     record and the receivers' entries
+     */
+    public boolean begin(Message message, int packetId, Runnable whenCommitted) {
+        if (!inbox.isPersistent()) {
+            return true;
+        }
+        Received known = new Received();
+        known.number = message.number();
+        known.picks = inbox.delivery().choose(message);
+        write(packetId, known);
+        if (!inbox.journal().node().isReplicated()) {
+            return true;
+        }
+        inbox.log().whenCommitted(whenCommitted);
+        return false;
+    }
+
+    private void write(int packetId, Received known) {
+        KeptReceivedProto.Builder proto =
+                KeptReceivedProto.newBuilder().setPacketId(packetId).setNumber(known.number);
+        known.picks.forEach(pick -> proto.addPicks(
+                KeptPickProto.newBuilder().setFilter(pick.filter()).setClientId(pick.clientId())));
+        Received before = received.put(packetId, known);
+        long replaced = before == null ? 0 : before.record;
+        known.record = inbox.log().append(RawRecord.of(KeptProto.newBuilder().setReceived(proto)));
+        inbox.log().drop(replaced);
+    }
+
+    /** The members of shared groups that were chosen for a message. */
+    public List<SharedPick> picks(int packetId) {
+        Received known = received.get(packetId);
+        return known == null ? List.of() : known.picks;
+    }
+
+    /**
+     * This node has routed a message.
+     *
+     * @param picks the members of shared groups that have got it
+     * @param ticket what the acknowledgement waits for, or null
+     * @return the same, with the record of the packet identifier added
+     */
+    public Ticket routed(int packetId, List<SharedPick> picks, Ticket ticket) {
+        Received known = received.get(packetId);
+        if (known == null) {
+            return ticket;
+        }
+        if (!picks.equals(known.picks)) {
+            known.picks = picks;
+            write(packetId, known);
+        }
+        known.number = 0;
+        known.ticket = ticket;
+        if (!inbox.journal().node().isReplicated()) {
+            known.ticket = ticket == null ? new Ticket() : ticket;
+            known.ticket.add();
+            inbox.log().whenCommitted(known.ticket::settle);
+        }
+        return pending(packetId);
+    }
+
+    /** What the acknowledgement of a message that this node has routed still waits for, or null. */
+    public Ticket pending(int packetId) {
+        Received known = received.get(packetId);
+        return known == null || known.ticket == null ? null : known.ticket.ticket();
+    }
+
+    /** The number with which a repeated message has to be routed again; 0 if it must only be acknowledged. */
+    public long numberToOffer(int packetId) {
+        Received known = received.get(packetId);
+        return known == null ? 0 : known.number;
+    }
+
+    /** Persists a packet identifier whose message no node may route again. */
+    public void complete(int packetId) {
+        if (inbox.isPersistent()) {
+            write(packetId, new Received());
+        }
+    }
+
+    /** PUBREL has arrived, or the message was refused. */
+    public void release(int packetId) {
+        drop(received.remove(packetId));
+    }
+
+    private void drop(Received known) {
+        if (known != null) {
+            inbox.log().drop(known.record);
+        }
+    }
+}

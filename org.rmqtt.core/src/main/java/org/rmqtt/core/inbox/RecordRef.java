@@ -1,0 +1,23 @@
+package org.rmqtt.core.inbox;
+
+import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.journal.Payload;
+
+/**
+ * Where one record of an inbox is: in the journal, in memory, or both. With neither, it is lost.
+ *
+ * @param number the number that a primary has given the record
+ * @param location its number in the journal of this node, or 0
+ * @param payload the shared record that holds its message, or null
+ * @param content the record if it is in memory, or null
+ */
+public record RecordRef(long number, long location, Payload payload, JournalRecord content) {
+    RecordRef withContent(JournalRecord newContent) {
+        return new RecordRef(number, location, payload, newContent);
+    }
+
+    /** Whether other sessions hold the same message. */
+    public boolean isShared() {
+        return payload != null || content instanceof EntryRecord entry && entry.sharedAs() != null;
+    }
+}

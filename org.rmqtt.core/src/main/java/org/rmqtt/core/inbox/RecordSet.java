@@ -1,0 +1,313 @@
+package org.rmqtt.core.inbox;
+
+import com.google.protobuf.UnsafeByteOperations;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.LongConsumer;
+import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.Payload;
+import org.rmqtt.core.wire.WireEntries;
+import org.rmqtt.wire.KeptCopyProto;
+import org.rmqtt.wire.KeptProto;
+
+/**
+ * One replica of an inbox on this node: its records in the journal, and in memory where they are needed or no journal exists.
+ * Primaries and followers use the same class. Not thread-safe.
+ *
+ * <p>Each record in the journal carries the name of its set. One more record, the <em>mark</em>, says that the set is complete and
+ * who owns it. So a crash leaves either the old or the new set of a replica that is being replaced, and a session enters or leaves a
+ * cluster by writing one new mark.
+ */
+public final class RecordSet {
+    private final NodeJournal node;
+    private RecordTable table = new RecordTable();
+    private long nameInbox;
+    private long nameSet;
+
+    /** Null while the set is incomplete. */
+    private Owner owner;
+
+    private long mark;
+
+    /** The journal to which the locations of the records refer; null if there has been none. */
+    private JournalAttachment journal;
+
+    private boolean needsRewrite;
+    private boolean hasLostRecords;
+
+    /** An incomplete set without records. */
+    public RecordSet(NodeJournal node) {
+        this.node = node;
+        this.journal = node.current();
+        rename();
+    }
+
+    /** A set that an earlier process has written. */
+    RecordSet(NodeJournal node, JournalAttachment journal, long nameInbox, long nameSet) {
+        this.node = node;
+        this.journal = journal;
+        this.nameInbox = nameInbox;
+        this.nameSet = nameSet;
+    }
+
+    /** A complete set without records. Its mark is written with the first record. */
+    public static RecordSet empty(NodeJournal node, Owner owner) {
+        RecordSet set = new RecordSet(node);
+        set.owner = owner;
+        return set;
+    }
+
+    /** Even values are reserved for sets of release b10a2f72. */
+    private void rename() {
+        nameInbox = 0;
+        nameSet = node.env().randomLong() | 1;
+    }
+
+    void recovered(RecordTable records, Owner itsOwner, long itsMark) {
+        table = records;
+        owner = itsOwner;
+        mark = itsMark;
+    }
+
+    /** How many records there are. */
+    public int size() {
+        return table.size();
+    }
+
+    long lastNumber() {
+        return table.lastNumber();
+    }
+
+    /** The record with a number, or null. */
+    public RecordRef get(long number) {
+        return table.get(number);
+    }
+
+    /** The first record whose number is not less than this one, or null. */
+    public RecordRef ceiling(long number) {
+        return table.ceiling(number);
+    }
+
+    /** All records, in order. */
+    public List<RecordRef> all() {
+        List<RecordRef> all = new ArrayList<>(table.size());
+        table.forEach(all::add);
+        return all;
+    }
+
+    /** Marks the set as complete and as the property of an owner. */
+    public void assign(Owner newOwner) {
+        JournalAttachment current = attach();
+        if (!newOwner.equals(owner) || mark == 0) {
+            owner = newOwner;
+            if (current != null) {
+                writeMark();
+            }
+        }
+    }
+
+    void writeMark() {
+        long before = mark;
+        mark = journal.append(RawRecord.of(KeptProto.newBuilder()
+                .setCopy(KeptCopyProto.newBuilder()
+                        .setInbox(nameInbox)
+                        .setSet(nameSet)
+                        .setOwnerInbox(owner.inbox())
+                        .setOwnerSession(owner.session()))));
+        if (before != 0) {
+            journal.drop(before);
+        }
+    }
+
+    /**
+     * Appends a record. Records with the same or a higher number are removed: their primary does not have them.
+     *
+     * @param staysInMemory whether the content is held even if the journal has it
+     */
+    public void add(long number, JournalRecord content, boolean staysInMemory) {
+        while (table.lastNumber() >= number && table.size() > 0) {
+            remove(table.lastNumber());
+        }
+        if (attach() == null) {
+            table.add(new RecordRef(number, 0, null, content));
+            return;
+        }
+        if (mark == 0 && owner != null) {
+            writeMark();
+        }
+        RecordRef written = write(number, content);
+        table.add(staysInMemory ? written : written.withContent(null));
+    }
+
+    private RecordRef write(long number, JournalRecord content) {
+        MessageHeader header = content instanceof EntryRecord entry ? entry.sharedAs() : null;
+        Payload payload = header == null ? null : journal.payloads().acquire(header, ((EntryRecord) content)::payload);
+        long location = journal.append(new Envelope(nameInbox, number, nameSet, content, payload));
+        return new RecordRef(number, location, payload, content);
+    }
+
+    private record Envelope(long inbox, long number, long set, JournalRecord content, Payload payload)
+            implements JournalRecord {
+        @Override
+        public byte[] bytes() {
+            return WireEntries.copy(
+                    inbox,
+                    number,
+                    set,
+                    payload == null ? content.bytes() : ((EntryRecord) content).bytes(payload.number()));
+        }
+
+        @Override
+        public int weight() {
+            return payload == null ? content.weight() : JournalRecord.super.weight();
+        }
+    }
+
+    /** Removes a record; false if it does not exist. */
+    public boolean remove(long number) {
+        RecordRef removed = table.remove(number);
+        if (removed != null && removed.location() != 0 && node.isAttached(journal)) {
+            journal.drop(removed.location());
+            if (removed.payload() != null) {
+                journal.payloads().release(removed.payload());
+            }
+        }
+        return removed != null;
+    }
+
+    /** Removes the set from the journal. */
+    public void clear() {
+        disown();
+        table.forEach(record -> remove(record.number()));
+    }
+
+    /** Removes the mark and the records that are in memory; the others can still be read until they are removed. */
+    void clearLoaded() {
+        disown();
+        table.forEach(record -> {
+            if (record.content() != null) {
+                remove(record.number());
+            }
+        });
+    }
+
+    /** Removes the mark, so that the next process drops the set. */
+    public void disown() {
+        if (mark != 0 && node.isAttached(journal)) {
+            journal.drop(mark);
+        }
+        mark = 0;
+        owner = null;
+    }
+
+    // ---- memory
+
+    /** Holds the content of a record in memory; false if the record does not exist. */
+    public boolean load(long number, JournalRecord content) {
+        RecordRef record = table.get(number);
+        if (record != null) {
+            table.replace(record.withContent(content));
+        }
+        return record != null;
+    }
+
+    /** Releases the content of a record; false if the journal does not have it. */
+    boolean evict(long number) {
+        attach();
+        RecordRef record = table.get(number);
+        boolean isStored = record != null && record.location() != 0 && journal == node.latest();
+        if (isStored) {
+            table.replace(record.withContent(null));
+        }
+        return isStored;
+    }
+
+    /** Releases all content that the journal has, and every reference to the objects of a session. */
+    public void evictAll() {
+        boolean hasJournal = attach() != null;
+        table.forEach(record -> {
+            if (record.content() != null && hasJournal) {
+                table.replace(record.withContent(null));
+            } else if (record.content() instanceof InboxEntry entry) {
+                table.replace(record.withContent(new RawRecord(UnsafeByteOperations.unsafeWrap(entry.bytes()))));
+            }
+        });
+    }
+
+    // ---- the journal comes and goes
+
+    /** Whether the locations of the records refer to the current journal, or there is none and has been none. */
+    public boolean isCurrent() {
+        return journal == node.current() && !hasLostRecords;
+    }
+
+    /** Whether records have been lost with a journal since the last call. */
+    public boolean takeLoss() {
+        boolean lost = hasLostRecords;
+        hasLostRecords = false;
+        return lost;
+    }
+
+    /**
+     * The journal has returned and is about to be rewritten from memory.
+     *
+     * @param survivors gets the locations that must stay, because only the journal has their content
+     */
+    public void stay(JournalAttachment returned, LongConsumer survivors) {
+        if (journal == returned) {
+            return;
+        }
+        journal = returned;
+        mark = 0;
+        needsRewrite = true;
+        table.forEach(record -> {
+            Payload payload = record.payload();
+            if (record.content() != null
+                    || record.location() == 0
+                    || returned.hasLost(record.location())
+                    || payload != null && returned.hasLost(payload.number())) {
+                forgetLocation(record);
+                return;
+            }
+            survivors.accept(record.location());
+            if (payload != null) {
+                returned.payloads().retain(payload);
+                survivors.accept(payload.number());
+            }
+        });
+    }
+
+    private void forgetLocation(RecordRef record) {
+        hasLostRecords |= record.content() == null;
+        table.replace(new RecordRef(record.number(), 0, null, record.content()));
+    }
+
+    /** Writes the set to the current journal if that does not have it yet; returns that journal, or null. */
+    public JournalAttachment attach() {
+        JournalAttachment current = node.current();
+        if (current != null && current != journal) {
+            journal = current;
+            mark = 0;
+            needsRewrite = true;
+            rename();
+            // session numbers mean something else in another journal; the session assigns its new one
+            owner = owner != null && owner.session() != 0 ? null : owner;
+            table.forEach(this::forgetLocation);
+        }
+        if (current != null && needsRewrite) {
+            needsRewrite = false;
+            table.forEach(record -> {
+                if (record.location() == 0 && record.content() != null) {
+                    table.replace(write(record.number(), record.content()));
+                }
+            });
+            if (owner != null) {
+                writeMark();
+            }
+        }
+        return current;
+    }
+}

@@ -1,0 +1,54 @@
+package org.rmqtt.core.inbox;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.UnsafeByteOperations;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.CopyRecordProto;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptProto;
+
+/**
+ * A record of an inbox that has been read back.
+ *
+ * @param bytes a {@code KeptProto}
+ * @param payload the message of an entry that refers to a shared payload; null if {@code bytes} has everything
+ */
+public record StoredRecord(long number, ByteString bytes, Message payload, boolean isShared) {
+    /** The record for another node, with its message inside. */
+    public CopyRecordProto.Builder toWire() {
+        return CopyRecordProto.newBuilder().setNumber(number).setRecord(whole()).setShared(isShared);
+    }
+
+    private ByteString whole() {
+        if (payload == null) {
+            return bytes;
+        }
+        try {
+            KeptEntryProto.Builder entry = KeptProto.parseFrom(bytes).getEntry().toBuilder();
+            return KeptProto.newBuilder()
+                    .setEntry(entry.clearMessage().setContent(WireMessages.encode(payload)))
+                    .build()
+                    .toByteString();
+        } catch (InvalidProtocolBufferException e) {
+            // the receiver reports it, as it does any record that it cannot parse
+            return bytes;
+        }
+    }
+
+    /** About how many bytes it has, with its message. */
+    public int size() {
+        return bytes.size() + (payload == null ? 0 : Weight.of(payload));
+    }
+
+    /** A record that is in memory. */
+    public static StoredRecord of(RecordRef record) {
+        return new StoredRecord(
+                record.number(),
+                UnsafeByteOperations.unsafeWrap(record.content().bytes()),
+                null,
+                record.isShared());
+    }
+}

@@ -1,0 +1,54 @@
+package org.rmqtt.core.journal;
+
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.journal.JournalRecord;
+
+/**
+ * Stores a message once for the whole node, however many inboxes and replicas hold it. A payload is appended before its first
+ * entry and dropped after its last one. The index has one item for each payload in the journal. Thread-safe.
+ */
+public final class PayloadStore {
+    private final Journal journal;
+    private final Map<MessageHeader, Payload> index = new ConcurrentHashMap<>();
+
+    PayloadStore(Journal journal) {
+        this.journal = journal;
+    }
+
+    /** Adds a reference to a message, and appends its record unless it is stored already. */
+    public Payload acquire(MessageHeader header, Supplier<JournalRecord> record) {
+        return index.compute(header, (key, known) -> {
+            Payload payload = known == null ? new Payload(key, journal.append(record.get()), this) : known;
+            payload.references++;
+            return payload;
+        });
+    }
+
+    /** A payload that recovery has found; it has no reference yet. */
+    public Payload recovered(MessageHeader header, long number) {
+        return new Payload(header, number, this);
+    }
+
+    /** Adds a reference to a payload that was recovered, or that survives from an earlier attachment of this journal. */
+    public void retain(Payload payload) {
+        index.compute(payload.header, (key, known) -> {
+            payload.references = payload.store == this ? payload.references + 1 : 1;
+            payload.store = this;
+            return known == null ? payload : known;
+        });
+    }
+
+    /** Removes a reference, and drops the record with the last one. */
+    public void release(Payload payload) {
+        index.compute(payload.header, (key, known) -> {
+            if (--payload.references > 0) {
+                return known;
+            }
+            journal.drop(payload.number());
+            return known == payload ? null : known;
+        });
+    }
+}

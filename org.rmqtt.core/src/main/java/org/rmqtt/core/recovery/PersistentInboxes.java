@@ -1,0 +1,182 @@
+package org.rmqtt.core.recovery;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.env.Futures;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.InboxScan;
+import org.rmqtt.core.inbox.MemoryQuota;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.LoopJournal;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.SessionNumbers;
+import org.rmqtt.core.replication.ReplicaJournal;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.session.SessionRegistry;
+import org.rmqtt.core.session.Shelves;
+import org.rmqtt.wire.KeptProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Recovers the inboxes of this node's sessions and its replicas of other nodes' sessions, and follows the journal as it comes and goes. */
+public final class PersistentInboxes implements PersistentPart {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.keep.KeptInboxes");
+    private static final long TIMEOUT_MILLIS = 60_000;
+
+    /** Storage that has no room is not waited for longer than this. */
+    private static final long ROOM_MILLIS = 2000;
+
+    private final Environment env;
+    private final NodeDelivery delivery;
+    private final NodeJournal node;
+    private final List<SessionLoop> loops;
+    private final SessionRegistry registry;
+    private final SessionNumbers numbers;
+    private final ReplicaJournal replicas;
+    private InboxScan scan;
+
+    /** {@code numbers} knows which sessions of a standalone node outlive their connections. */
+    public PersistentInboxes(
+            NodeDelivery delivery,
+            List<SessionLoop> loops,
+            SessionRegistry registry,
+            SessionNumbers numbers,
+            ReplicaJournal replicas) {
+        this.delivery = delivery;
+        this.node = delivery.journal();
+        this.env = node.env();
+        this.loops = loops;
+        this.registry = registry;
+        this.numbers = numbers;
+        this.replicas = replicas;
+    }
+
+    private LoopJournal journalOf(SessionLoop loop) {
+        return delivery.on(loop).persistence().journal();
+    }
+
+    /** Half of the memory for messages is for those that are recovered. */
+    @Override
+    public void beginScan(JournalAttachment journal) {
+        long bytes = delivery.on(loops.get(0)).memory().budget().limit() / 2;
+        scan = new InboxScan(node, journal, new MemoryQuota(bytes));
+    }
+
+    @Override
+    public boolean take(long number, KeptProto record) {
+        return replicas.take(record) || scan.take(number, record);
+    }
+
+    @Override
+    public void restore(JournalAttachment journal) {
+        node.comesBack(journal);
+        Map<Long, Session> sessions = new HashMap<>();
+        registry.all()
+                .forEach(session -> sessions.put(numbers.sessionOf(session.clientId(), session.epoch()), session));
+        sessions.remove(SessionNumbers.NOT_KEPT);
+        List<Runnable> restores = new ArrayList<>();
+        for (InboxScan.Recovered found : scan.finish()) {
+            Session session = sessions.get(found.owner().session());
+            if (found.owner().inbox() != 0) {
+                replicas.restore(found.owner().inbox(), found.records());
+            } else if (session == null) {
+                found.records().clear();
+            } else {
+                CompletableFuture<Void> loaded = new CompletableFuture<>();
+                found.loader().finish(found.records()::get, journal, () -> loaded.complete(null));
+                env.join(loaded);
+                restores.add(() -> session.loop().execute(() -> restore(session, found)));
+            }
+        }
+        scan = null;
+        // a client that connects meanwhile must not begin a second inbox
+        node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);
+        registry.all().forEach(session -> session.loop().execute(session.outbound()::forgetUnread));
+        restores.forEach(Runnable::run);
+        attach(journal);
+    }
+
+    private void restore(Session session, InboxScan.Recovered found) {
+        if (session.isEnded() || session.inbox().isPersistent()) {
+            found.records().clear();
+        } else {
+            session.restore(InboxLog.committed(found.records(), journalOf(session.loop())), found.loader(), null);
+        }
+    }
+
+    @Override
+    public void stay(JournalAttachment journal, LongConsumer records) {
+        node.comesBack(journal);
+        replicas.stay(journal, records);
+        Shelves.stay(env, registry.all(), journal, records);
+        // a session may have become a replica meanwhile
+        replicas.stay(journal, records);
+    }
+
+    @Override
+    public void begin(JournalAttachment journal) {
+        scan = null;
+        attach(journal);
+    }
+
+    /** When this returns, the journal has been given everything. */
+    private void attach(JournalAttachment journal) {
+        node.use(journal, numbers);
+        persistAll();
+        await(
+                Futures.forAll(
+                        loops,
+                        (loop, done) -> loop.execute(() -> {
+                            journalOf(loop).appendAll();
+                            done.run();
+                        })),
+                () -> true);
+        replicas.attach();
+        replicas.persistNumber(journal);
+    }
+
+    /** The node has joined or left a cluster, or has a new journal. Does not block. */
+    public void persistAll() {
+        if (node.isOn()) {
+            registry.all().forEach(session -> session.loop().execute(session::persist));
+        }
+    }
+
+    /** What the sessions hold at this moment is written before this returns. */
+    @Override
+    public void end() {
+        if (!Shelves.bringBack(env, registry.all())) {
+            LOG.warn(
+                    "some messages are only in the storage that goes, since there is no memory for them: their clients get them,"
+                            + " and what is newer, when it is back");
+        }
+
+        await(
+                Futures.forAll(
+                        loops,
+                        (loop, done) -> loop.execute(() -> journalOf(loop).whenAllKept(done))),
+                node::hasRoom);
+        JournalAttachment leaving = node.current();
+        node.stop();
+        loops.forEach(loop -> loop.execute(journalOf(loop)::abandon));
+        Shelves.awaitReaders(env, registry.all());
+        replicas.leave(leaving, node.isReplicated());
+    }
+
+    private void await(CompletableFuture<Void> done, BooleanSupplier hasRoom) {
+        for (long millis = ROOM_MILLIS; !env.await(done, ROOM_MILLIS); millis += ROOM_MILLIS) {
+            if (millis >= TIMEOUT_MILLIS || !hasRoom.getAsBoolean()) {
+                LOG.warn("the messages of sessions are not written after {} s", millis / 1000);
+                return;
+            }
+        }
+    }
+}

@@ -1,0 +1,131 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.journal.Portion;
+import org.rmqtt.wire.CopyChangeProto;
+
+/** One life of a node that receives the records of an inbox, and how far it has come. Confined to the session's loop. */
+final class Follower {
+    /** More records follow. */
+    static final long MORE = -1;
+
+    /** More records follow, and are being read from the journal. */
+    static final long LATER = -2;
+
+    final long node;
+    final long incarnation;
+
+    /** The position up to which the node has synced everything; -1 if that is not known. */
+    long matchPosition = -1;
+
+    /** How the first change begins; 0 once that is sent. */
+    private int begin;
+
+    /** Records from this number on have not been sent. */
+    private long nextNumber;
+
+    private long sentPosition = -1;
+    private List<Long> dropped = new ArrayList<>(2);
+
+    /** Records that were read from the journal, by number; a damaged one has no value. */
+    private Map<Long, StoredRecord> read = Map.of();
+
+    private boolean isReading;
+    private final Portion portion = new Portion();
+
+    private Follower(long node, long incarnation, int begin, long nextNumber) {
+        this.node = node;
+        this.incarnation = incarnation;
+        this.begin = begin;
+        this.nextNumber = nextNumber;
+    }
+
+    /** A follower that has exactly the records that the log has now. */
+    static Follower inSync(long node, long incarnation, InboxLog log) {
+        return new Follower(node, incarnation, ReplicaStore.FOLLOW, log.lastNumber() + 1);
+    }
+
+    /** A follower whose replica is replaced as a whole. */
+    static Follower fromScratch(long node, long incarnation) {
+        return new Follower(node, incarnation, ReplicaStore.ANEW, 1);
+    }
+
+    /** A record has been removed from the log. */
+    void dropped(long number) {
+        if (number < nextNumber) {
+            dropped.add(number);
+        }
+    }
+
+    boolean hasNews(InboxLog log) {
+        return sentPosition < log.position();
+    }
+
+    /** Adds what is new to a change, as far as it fits. Returns the position that the change completes, {@link #MORE} or {@link #LATER}. */
+    long write(CopyChangeProto.Builder change, int maxBytes, ReplicaSet replicas) {
+        if (begin != 0) {
+            change.setClientId(replicas.clientId()).setBegin(begin);
+            begin = 0;
+        }
+        RecordSet records = replicas.log().records();
+        int bytes = 0;
+        RecordRef next = records.ceiling(nextNumber);
+        for (; next != null && bytes < maxBytes; next = records.ceiling(nextNumber)) {
+            if (next.content() == null && !read.containsKey(next.number())) {
+                read(replicas);
+                return LATER;
+            }
+            StoredRecord record = next.content() == null ? read.remove(next.number()) : StoredRecord.of(next);
+            if (record != null) {
+                bytes += record.size();
+                change.addRecords(record.toWire());
+            }
+            nextNumber = next.number() + 1;
+        }
+        if (next != null) {
+            return MORE;
+        }
+        // not earlier: the record that replaces a dropped one may be among the last
+        change.addAllDropped(dropped).setWhole(true);
+        dropped = new ArrayList<>(2);
+        read = Map.of();
+        sentPosition = replicas.log().position();
+        return sentPosition;
+    }
+
+    private void read(ReplicaSet replicas) {
+        if (isReading) {
+            return;
+        }
+        RecordSet records = replicas.log().records();
+        records.attach();
+        List<RecordRef> wanted = new ArrayList<>();
+        for (RecordRef next = records.ceiling(nextNumber);
+                next != null && wanted.size() < portion.count();
+                next = records.ceiling(next.number() + 1)) {
+            if (next.content() == null) {
+                wanted.add(next);
+            }
+        }
+        isReading = replicas.read(wanted, found -> {
+            isReading = false;
+            read = new HashMap<>();
+            wanted.forEach(record -> read.put(record.number(), null));
+            found.forEach(record -> read.put(record.number(), record));
+            portion.learn(
+                    wanted.size(), found.stream().mapToLong(StoredRecord::size).sum());
+        });
+    }
+
+    /** The journal has been replaced: a read from the previous one may never finish. */
+    void readAgain() {
+        isReading = false;
+    }
+}

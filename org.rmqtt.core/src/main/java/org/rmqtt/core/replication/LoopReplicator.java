@@ -1,0 +1,227 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.RecordReader;
+import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.CopiesProto;
+import org.rmqtt.wire.CopyChangeProto;
+
+/** Streams the changes of the inboxes of one loop to their followers, in one batch for each node and turn. Confined to the loop. */
+public final class LoopReplicator {
+    /** A node with so many bytes in flight gets more when it has synced some. */
+    private static final long MAX_IN_FLIGHT = 4L * 1024 * 1024;
+
+    private static final int MAX_CHANGE_BYTES = 256 * 1024;
+    private static final int MAX_BATCH_BYTES = 1024 * 1024;
+
+    /** At most so many inboxes read from the journal at a time. */
+    private static final int MAX_READING = 4;
+
+    private final SessionLoop loop;
+    private final NodeJournal node;
+    private final ReplicaLink link;
+    private final Set<ReplicaSet> all = new LinkedHashSet<>();
+    private final Map<Long, Long> bytesInFlight = new HashMap<>();
+    private List<ReplicaSet> changed = new ArrayList<>();
+
+    /** Inboxes that wait for a follower or for the journal. */
+    private Set<ReplicaSet> blocked = new LinkedHashSet<>();
+
+    private int reading;
+    private Journal readFrom;
+
+    private record Sent(ReplicaSet inbox, Follower follower, long position) {}
+
+    private static final class Batch {
+        final CopiesProto.Builder changes = CopiesProto.newBuilder();
+        final List<Sent> sent = new ArrayList<>();
+        long index;
+        int bytes;
+    }
+
+    /** The replicator of one loop. */
+    public LoopReplicator(SessionLoop loop, NodeJournal node, ReplicaLink link) {
+        this.loop = loop;
+        this.node = node;
+        this.link = link;
+    }
+
+    /** The loop. */
+    public SessionLoop loop() {
+        return loop;
+    }
+
+    long incarnation(long target) {
+        return link.life(target);
+    }
+
+    long ownNode() {
+        return link.own();
+    }
+
+    long term(String clientId) {
+        return link.term(clientId);
+    }
+
+    /**
+     * This node becomes the primary of an inbox.
+     *
+     * @param inSync nodes that have exactly the records of the log; they get only the changes
+     */
+    public ReplicaSet lead(String clientId, InboxPlace place, InboxLog log, List<Long> inSync) {
+        assert loop.isInside();
+        ReplicaSet inbox = new ReplicaSet(clientId, this, place, log);
+        inSync.stream()
+                .filter(other -> other != link.own())
+                .forEach(other -> inbox.addInSync(other, log.committed() >= 0));
+        all.add(inbox);
+        inbox.follow();
+        flushSoon(inbox);
+        log.replicateTo(inbox);
+        return inbox;
+    }
+
+    void forget(ReplicaSet inbox) {
+        assert loop.isInside();
+        all.remove(inbox);
+        blocked.remove(inbox);
+    }
+
+    // ---- changes
+
+    void flushSoon(ReplicaSet inbox) {
+        assert loop.isInside();
+        if (!inbox.isQueued) {
+            inbox.isQueued = true;
+            if (changed.isEmpty()) {
+                loop.execute(this::flush);
+            }
+            changed.add(inbox);
+        }
+    }
+
+    private void flush() {
+        List<ReplicaSet> inboxes = changed;
+        changed = new ArrayList<>();
+        Map<Long, Batch> batches = new HashMap<>();
+        for (ReplicaSet inbox : inboxes) {
+            inbox.isQueued = false;
+            for (Follower follower : List.copyOf(inbox.followers())) {
+                if (follower.incarnation != link.life(follower.node)) {
+                    inbox.renew(follower.node);
+                } else if (follower.hasNews(inbox.log())) {
+                    write(inbox, follower, batches);
+                }
+            }
+        }
+        batches.forEach(this::send);
+    }
+
+    private void write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches) {
+        if (bytesInFlight.getOrDefault(follower.node, 0L) > MAX_IN_FLIGHT || !link.hears(follower.node)) {
+            blocked.add(inbox);
+            return;
+        }
+        CopyChangeProto.Builder change = CopyChangeProto.newBuilder()
+                .setInbox(inbox.place().id())
+                .setTerm(inbox.term())
+                .setSettled(inbox.log().committed() >= 0);
+        long position = follower.write(change, MAX_CHANGE_BYTES, inbox);
+        if (position == Follower.LATER && change.getBegin() == 0 && change.getRecordsCount() == 0) {
+            return;
+        }
+        Batch batch = batches.computeIfAbsent(follower.node, id -> new Batch());
+        CopyChangeProto built = change.build();
+        batch.changes.addChanges(built);
+        batch.bytes += built.getSerializedSize();
+        // a follower confirms only once, and that does not count unless it has applied the configuration
+        batch.index = Math.max(batch.index, inbox.place().configuration());
+        if (position >= 0) {
+            batch.sent.add(new Sent(inbox, follower, position));
+        } else if (position == Follower.MORE) {
+            flushSoon(inbox);
+        }
+        if (batch.bytes > MAX_BATCH_BYTES) {
+            send(follower.node, batches.remove(follower.node));
+        }
+    }
+
+    private void send(long target, Batch batch) {
+        int bytes = batch.bytes;
+        List<Sent> sent = batch.sent;
+        bytesInFlight.merge(target, (long) bytes, Long::sum);
+        link.send(target, batch.changes.build(), batch.index, applied -> {
+            bytesInFlight.put(target, Math.max(0, bytesInFlight.getOrDefault(target, 0L) - bytes));
+            sent.forEach(each -> each.inbox().confirm(each.follower(), applied, each.position()));
+            unblock();
+        });
+    }
+
+    /** Reads records on behalf of an inbox; if that is not possible now, the inbox is flushed again later. */
+    boolean read(ReplicaSet inbox, List<RecordRef> records, Consumer<List<StoredRecord>> taker) {
+        Journal journal = node.current();
+        if (journal != readFrom) {
+            // a read from a journal that has gone may never finish
+            readFrom = journal;
+            reading = 0;
+        }
+        if (journal == null || reading == MAX_READING) {
+            blocked.add(inbox);
+            return false;
+        }
+        reading++;
+        RecordReader.read(
+                journal,
+                records,
+                found -> loop.execute(() -> {
+                    if (journal == readFrom) {
+                        reading--;
+                        taker.accept(found);
+                        unblock();
+                    }
+                }));
+        return true;
+    }
+
+    /** Retries the inboxes that were blocked, because a node may accept more now. */
+    public void unblock() {
+        if (!blocked.isEmpty()) {
+            Set<ReplicaSet> again = blocked;
+            blocked = new LinkedHashSet<>();
+            again.forEach(this::flushSoon);
+        }
+    }
+
+    // ---- nodes come and go
+
+    /** A node has gone or has started a new life. */
+    public void restarted(long target) {
+        assert loop.isInside();
+        bytesInFlight.remove(target);
+        all.forEach(inbox -> inbox.renew(target));
+    }
+
+    /** Asks a primary to send this node's replicas again. */
+    public void requestResend(long primary) {
+        assert loop.isInside();
+        link.send(primary, CopiesProto.newBuilder().setResendTo(link.own()).build(), 0, applied -> {});
+    }
+
+    /** A follower has lost records, and receives all its replicas again. */
+    public void resend(long target) {
+        assert loop.isInside();
+        all.forEach(inbox -> inbox.resend(target));
+    }
+}

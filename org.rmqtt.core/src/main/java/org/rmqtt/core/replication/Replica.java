@@ -1,0 +1,24 @@
+package org.rmqtt.core.replication;
+
+import org.rmqtt.core.inbox.RecordSet;
+
+/** A replica that this node holds for the primary of an inbox. Guarded by the {@link ReplicaStore}. */
+public final class Replica {
+    final long id;
+    final RecordSet records;
+
+    /** Null for a replica of an earlier process, until its primary sends a change. */
+    String clientId;
+
+    long term;
+
+    /** Changes whenever a {@link ReplicaSnapshot} becomes invalid. */
+    int version;
+
+    Replica(String clientId, long id, long term, RecordSet records) {
+        this.clientId = clientId;
+        this.id = id;
+        this.term = term;
+        this.records = records;
+    }
+}

@@ -1,0 +1,143 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.inbox.ReceivedRecord;
+import org.rmqtt.core.inbox.RecordReader;
+import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.journal.Portion;
+import org.rmqtt.wire.KeptProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Recovers the replicas of a {@link ReplicaStore} from the journal, and looks after them when that comes and goes. Thread-safe. */
+public final class ReplicaJournal {
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.copies.CopyJournal");
+    private static final long READ_MILLIS = 20_000;
+
+    private final Environment env;
+    private final ReplicaStore store;
+    private final LongSupplier room;
+    private final Runnable requestResend;
+    private long number;
+    private boolean isNumberPersisted;
+    private boolean isNumberAnnounced;
+
+    /**
+     * For an empty store.
+     *
+     * @param room how many bytes of memory are free for replicas while there is no journal; any thread
+     * @param requestResend asks the primaries to send their replicas again
+     */
+    public ReplicaJournal(Environment env, ReplicaStore store, LongSupplier room, Runnable requestResend) {
+        this.env = env;
+        this.store = store;
+        this.room = room;
+        this.requestResend = requestResend;
+        this.number = env.randomLong() | 1;
+    }
+
+    /** Identifies this node's storage, or without a journal its process. Another number tells the cluster that all replicas are lost. */
+    public synchronized long number() {
+        isNumberAnnounced = true;
+        return number;
+    }
+
+    /** Takes a record of an earlier process; false if it is not the number of the storage. */
+    public synchronized boolean take(KeptProto record) {
+        if (record.getStore() != 0 && !isNumberAnnounced) {
+            number = record.getStore();
+            isNumberPersisted = true;
+        }
+        return record.getStore() != 0;
+    }
+
+    /** Adds a replica of an earlier process. */
+    public void restore(long inbox, RecordSet records) {
+        store.restore(new Replica(null, inbox, 0, records));
+    }
+
+    /** See {@link RecordSet#stay}. */
+    public synchronized void stay(JournalAttachment journal, LongConsumer survivors) {
+        isNumberPersisted = false;
+        store.relocateAll(records -> records.stay(journal, survivors));
+    }
+
+    /** The node uses a journal: writes the replicas that are in memory to it. */
+    public void attach() {
+        boolean[] hasLost = new boolean[1];
+        store.relocateAll(records -> {
+            if (records.attach() != null) {
+                records.evictAll();
+            }
+            hasLost[0] |= records.takeLoss();
+        });
+        if (hasLost[0]) {
+            LOG.warn(
+                    "The journal has lost replicas of other nodes' sessions; requesting them again from their primaries");
+            requestResend.run();
+        }
+    }
+
+    /** The journal has all inboxes of this node, and may carry the number of the storage from now on. */
+    public synchronized void persistNumber(Journal journal) {
+        if (!isNumberPersisted) {
+            isNumberPersisted = true;
+            journal.append(KeptProto.newBuilder().setStore(number).build()::toByteArray);
+        }
+    }
+
+    /** The journal is about to go. Blocks until as many replicas are in memory as fit; the others return with the journal. */
+    public void leave(Journal journal, boolean areNeeded) {
+        synchronized (this) {
+            isNumberPersisted = false;
+        }
+        long left = areNeeded ? room.getAsLong() / 2 : 0;
+        for (Replica replica : store.held()) {
+            if (left > 0) {
+                left -= load(replica, journal, left);
+            }
+        }
+    }
+
+    /** Loads a replica into memory unless it has more than so many bytes; returns how many were read. */
+    private long load(Replica replica, Journal journal, long maxBytes) {
+        List<RecordRef> records = new ArrayList<>();
+        store.relocate(replica, set -> records.addAll(set.all()));
+
+        List<StoredRecord> read = new ArrayList<>();
+        Portion portion = new Portion();
+        long bytes = 0;
+        for (int from = 0; from < records.size(); ) {
+            int to = Math.min(records.size(), from + portion.count());
+            CompletableFuture<List<StoredRecord>> found = new CompletableFuture<>();
+            RecordReader.read(journal, records.subList(from, to), found::complete);
+            if (!env.await(found, READ_MILLIS)) {
+                LOG.warn("Reading a replica from the journal timed out after {} ms", READ_MILLIS);
+                return bytes;
+            }
+            List<StoredRecord> some = env.join(found);
+            long more = some.stream().mapToLong(StoredRecord::size).sum();
+            bytes += more;
+            if (bytes > maxBytes) {
+                return bytes;
+            }
+            read.addAll(some);
+            portion.learn(to - from, more);
+            from = to;
+        }
+        store.relocate(
+                replica,
+                set -> read.forEach(record -> set.load(
+                        record.number(), ReceivedRecord.of(record.toWire().build()))));
+        return bytes;
+    }
+}

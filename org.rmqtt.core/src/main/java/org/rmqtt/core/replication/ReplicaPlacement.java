@@ -1,0 +1,211 @@
+package org.rmqtt.core.replication;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.rmqtt.core.log.StateLog;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.core.state.Rendezvous;
+import org.rmqtt.core.state.StateObserver;
+
+/**
+ * Sees to it that each inbox of which this node is the primary is kept by another node too. It looks at the shared state for
+ * copies that are missing, silent or gone, lets the inbox go on without those, has another node filled and names it.
+ *
+ * <p>It has no thread: {@link #look}, {@link #proceed} and {@link #forget} are called by one at a time. What it hears
+ * meanwhile, from the applier and as answers, waits for the next call.
+ */
+public final class ReplicaPlacement implements StateObserver {
+    private final Function<String, ClientRecord> client;
+    private final Supplier<Collection<ClientRecord>> clients;
+    private final Runnable wake;
+    private final PlacementChanges changes;
+
+    /** Clients whose inbox has to be looked at, since its place has changed or something has failed. */
+    private final Set<String> touched = ConcurrentHashMap.newKeySet();
+
+    private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
+    private final Map<String, Lack> lacks = new HashMap<>();
+    private NodeRef own;
+    private Map<Long, NodeRef> nodes = Map.of();
+    // written by the one who looks
+    private volatile int single;
+    private volatile int waiting;
+
+    /** What an inbox of this node has not. */
+    private enum Lack {
+        SECOND_COPY,
+        ANY_COPY
+    }
+
+    /**
+     * A keeper that does nothing before the first look.
+     *
+     * @param client what the shared state says of a client, or null
+     * @param clients all clients of the shared state
+     * @param wake called on any thread when there is something for {@link #proceed}
+     */
+    public ReplicaPlacement(
+            Function<String, ClientRecord> client,
+            Supplier<Collection<ClientRecord>> clients,
+            PrimaryInboxes led,
+            StateLog log,
+            Runnable wake) {
+        this.client = client;
+        this.clients = clients;
+        this.wake = wake;
+        this.changes = new PlacementChanges(led, log, this::hear, this::check, touched::add);
+    }
+
+    private void hear(Runnable what) {
+        news.add(what);
+        wake.run();
+    }
+
+    // ---- the applier tells
+
+    @Override
+    public void placed(ClientRecord record) {
+        touched.add(record.clientId());
+    }
+
+    @Override
+    public void removed(ClientRecord record, Removal why) {
+        if (record.inbox() != null) {
+            touched.add(record.clientId());
+        }
+    }
+
+    // ---- looking
+
+    /**
+     * Looks at what has changed, and at everything if nodes have come or gone.
+     *
+     * @param newOwn this node in its present life
+     * @param others the other nodes that are up and have been heard of lately
+     */
+    public void look(NodeRef newOwn, Collection<NodeRef> others) {
+        if (!newOwn.equals(own)) {
+            forget();
+            own = newOwn;
+        }
+        Map<Long, NodeRef> now = new HashMap<>(Map.of(own.id(), own));
+        others.forEach(node -> now.put(node.id(), node));
+        if (!now.equals(nodes)) {
+            nodes = now;
+            touched.addAll(lacks.keySet());
+            clients.get().stream().filter(this::isLedHere).forEach(this::placed);
+        }
+        for (Iterator<String> each = touched.iterator(); each.hasNext(); ) {
+            String clientId = each.next();
+            each.remove();
+            check(clientId);
+        }
+        proceed();
+    }
+
+    /** Whether there is something to look at again. */
+    public boolean hasMore() {
+        return !touched.isEmpty();
+    }
+
+    private boolean isLedHere(ClientRecord record) {
+        return record != null && record.inbox() != null && record.owner().equals(own);
+    }
+
+    private void check(String clientId) {
+        ClientRecord record = client.apply(clientId);
+        // read once: the applier may change it
+        InboxPlace place = isLedHere(record) ? record.inbox() : null;
+        if (place == null) {
+            note(clientId, null);
+            changes.forget(clientId);
+            return;
+        }
+        long there = place.copies().stream().filter(nodes::containsKey).count();
+        note(clientId, there > 1 ? null : there == 1 ? Lack.SECOND_COPY : Lack.ANY_COPY);
+        Set<Long> wanted = wanted(clientId, place);
+        if (wanted.equals(Set.copyOf(place.copies())) && !changes.isUnsure(clientId, place.configuration())) {
+            changes.drop(clientId);
+        } else {
+            changes.want(clientId, place.configuration(), wanted);
+        }
+    }
+
+    private void note(String clientId, Lack lack) {
+        Lack old = lack == null ? lacks.remove(clientId) : lacks.put(clientId, lack);
+        single += (lack == Lack.SECOND_COPY ? 1 : 0) - (old == Lack.SECOND_COPY ? 1 : 0);
+        waiting += (lack == Lack.ANY_COPY ? 1 : 0) - (old == Lack.ANY_COPY ? 1 : 0);
+    }
+
+    /** Who is to keep an inbox next. A silent copy goes before another one is filled, since publishers wait for it. */
+    private Set<Long> wanted(String clientId, InboxPlace place) {
+        boolean isOneSilent = !nodes.keySet().containsAll(place.copies());
+        return nodes.keySet().stream()
+                .filter(node -> node != own.id() && (place.copies().contains(node) || !isOneSilent))
+                .max((a, b) -> compare(clientId, place, a, b))
+                .map(second -> Set.of(own.id(), second))
+                .orElse(Set.of(own.id()));
+    }
+
+    private static int compare(String clientId, InboxPlace place, long a, long b) {
+        int byCopies =
+                Boolean.compare(place.copies().contains(a), place.copies().contains(b));
+        return byCopies != 0
+                ? byCopies
+                : Long.compareUnsigned(Rendezvous.weight(clientId, a), Rendezvous.weight(clientId, b));
+    }
+
+    /** Goes on with what has come since. */
+    public void proceed() {
+        do {
+            for (Runnable next = news.poll(); next != null; next = news.poll()) {
+                next.run();
+            }
+            if (own != null) {
+                changes.proceed(own, nodes);
+            }
+        } while (!news.isEmpty());
+    }
+
+    /** This node has no place in the cluster any more. */
+    public void forget() {
+        own = null;
+        nodes = Map.of();
+        lacks.clear();
+        single = 0;
+        waiting = 0;
+        changes.clear();
+    }
+
+    // ---- what operators see
+
+    /** How many inboxes of this node have one copy only; any thread. */
+    public int single() {
+        return single;
+    }
+
+    /** How many inboxes of this node wait for a node that has a copy, since none is there; any thread. */
+    public int waiting() {
+        return waiting;
+    }
+
+    /** How many inboxes, also of other nodes, would have no copy that is there if this node went now. */
+    public long onlyHere() {
+        return clients.get().stream()
+                .map(ClientRecord::inbox)
+                .filter(place -> place != null
+                        && place.copies().contains(own.id())
+                        && place.copies().stream().filter(nodes::containsKey).count() == 1)
+                .count();
+    }
+}

@@ -1,0 +1,278 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.state.InboxPlace;
+
+/**
+ * The followers of an inbox, as its primary sees them. A position is committed when every node has synced it that the shared state
+ * names as a replica, or that a command in flight may have named by now. Confined to the session's loop.
+ */
+public final class ReplicaSet implements InboxLog.Followers {
+    private final String clientId;
+    private final LoopReplicator replicator;
+    private final InboxLog log;
+    private final long term;
+    private final List<Follower> followers = new ArrayList<>(1);
+    private InboxPlace place;
+
+    /** Nodes that a command in flight may name for the current configuration. */
+    private Set<Long> proposed = Set.of();
+
+    /** Nodes that are to be named when they have caught up; null if there are none. */
+    private CatchUp catchUp;
+
+    private State state = State.LEADING;
+
+    /** Whether the replicator is going to flush this inbox. */
+    boolean isQueued;
+
+    private enum State {
+        LEADING,
+        /** The session has left the cluster together with this node. */
+        ALONE,
+        ENDED
+    }
+
+    private record CatchUp(Set<Long> nodes, Consumer<Boolean> done) {}
+
+    ReplicaSet(String clientId, LoopReplicator replicator, InboxPlace place, InboxLog log) {
+        this.clientId = clientId;
+        this.replicator = replicator;
+        this.place = place;
+        this.term = place.term();
+        this.log = log;
+    }
+
+    String clientId() {
+        return clientId;
+    }
+
+    InboxLog log() {
+        return log;
+    }
+
+    /** The log index at which this node became the primary. */
+    public long term() {
+        return term;
+    }
+
+    InboxPlace place() {
+        return place;
+    }
+
+    /** Whether this node is no longer the primary, or the session has ended. */
+    public boolean hasEnded() {
+        return state == State.ENDED;
+    }
+
+    List<Follower> followers() {
+        return followers;
+    }
+
+    /** Adds a node that has exactly the records of the log; {@code hasSynced} if it is known to have them on disk. */
+    void addInSync(long node, boolean hasSynced) {
+        Follower follower = Follower.inSync(node, replicator.incarnation(node), log);
+        follower.matchPosition = hasSynced ? log.position() : -1;
+        followers.add(follower);
+    }
+
+    // ---- commit
+
+    @Override
+    public void changed(long dropped) {
+        if (dropped != 0) {
+            followers.forEach(follower -> follower.dropped(dropped));
+        }
+        if (!followers.isEmpty()) {
+            replicator.flushSoon(this);
+        }
+        if (catchUp != null) {
+            log.sync();
+        }
+    }
+
+    @Override
+    public long committed(long synced) {
+        // a follower that knows of a newer primary acknowledges changes without applying them
+        if (state == State.LEADING && replicator.term(clientId) != term
+                || place.copies().isEmpty() && proposed.isEmpty()) {
+            return -1;
+        }
+        long least = Long.MAX_VALUE;
+        for (long node : place.copies()) {
+            least = Math.min(least, matchPosition(node));
+        }
+        for (long node : proposed) {
+            least = Math.min(least, matchPosition(node));
+        }
+        return least;
+    }
+
+    private long matchPosition(long node) {
+        if (node == replicator.ownNode()) {
+            return log.synced();
+        }
+        Follower follower = follower(node);
+        return follower == null ? -1 : follower.matchPosition;
+    }
+
+    @Override
+    public void synced() {
+        checkCaughtUp();
+    }
+
+    /**
+     * A follower has synced everything up to a position.
+     *
+     * @param applied the log index that it had applied then. A node that is not named yet drops its replica when it applies
+     *     the current configuration, so an earlier confirmation does not count
+     */
+    void confirm(Follower follower, long applied, long position) {
+        // a new life of the node may have received what was meant for the old one, without what precedes it
+        renew(follower.node);
+        boolean counts = applied >= place.configuration() || place.copies().contains(follower.node);
+        if (counts && followers.contains(follower) && replicator.term(clientId) == term) {
+            follower.matchPosition = Math.max(follower.matchPosition, position);
+            log.advance();
+            checkCaughtUp();
+        }
+    }
+
+    // ---- membership
+
+    /** The shared state has changed the replicas. */
+    public void placed(InboxPlace newPlace) {
+        // a node that was left out may have lost its disk
+        followers.removeIf(follower -> !newPlace.copies().contains(follower.node)
+                && (place.copies().contains(follower.node) || newPlace.isDroppedBy(follower.node)));
+        if (newPlace.configuration() != place.configuration()) {
+            proposed = Set.of();
+            abortCatchUp();
+        }
+        place = newPlace;
+        follow();
+        log.advance();
+    }
+
+    /** The session has left the cluster with this node: no other node is waited for any more. */
+    public void goOnAlone() {
+        if (state == State.LEADING) {
+            state = State.ALONE;
+            placed(new InboxPlace(place.id(), term, place.configuration() + 1, List.of(replicator.ownNode())));
+        }
+    }
+
+    /** See {@link PrimaryInboxes#fill}. */
+    public void fill(long configuration, Set<Long> nodes, Consumer<Boolean> done) {
+        abortCatchUp();
+        if (configuration != place.configuration()) {
+            done.accept(false);
+            return;
+        }
+        catchUp = new CatchUp(new TreeSet<>(nodes), done);
+        log.sync();
+        follow();
+        checkCaughtUp();
+    }
+
+    private void checkCaughtUp() {
+        CatchUp now = catchUp;
+        long needed = Math.max(0, log.committed());
+        if (now != null && now.nodes().stream().allMatch(node -> matchPosition(node) >= needed)) {
+            catchUp = null;
+            // they count from now on; if the command is lost, the next configuration ends the uncertainty
+            proposed = new TreeSet<>(proposed);
+            proposed.addAll(now.nodes());
+            now.done().accept(true);
+        }
+    }
+
+    private void abortCatchUp() {
+        CatchUp aborted = catchUp;
+        catchUp = null;
+        if (aborted != null) {
+            aborted.done().accept(false);
+        }
+    }
+
+    /** Streams to every node that is a replica, may be one, or is catching up. */
+    void follow() {
+        long own = replicator.ownNode();
+        Set<Long> catchingUp = catchUp == null ? Set.of() : catchUp.nodes();
+        Set<Long> wanted = new TreeSet<>(place.copies());
+        wanted.addAll(proposed);
+        wanted.addAll(catchingUp);
+        followers.removeIf(follower -> !wanted.contains(follower.node));
+        for (long node : wanted) {
+            // a new primary does not fill replicas that are about to be left out
+            if (node != own && follower(node) == null && (place.copies().contains(own) || catchingUp.contains(node))) {
+                followers.add(Follower.fromScratch(node, replicator.incarnation(node)));
+                replicator.flushSoon(this);
+            }
+        }
+    }
+
+    /** A node that has started a new life receives everything again. */
+    void renew(long node) {
+        Follower follower = follower(node);
+        if (follower != null && follower.incarnation != replicator.incarnation(node)) {
+            resend(node);
+        }
+    }
+
+    /** Sends all records to a follower again. */
+    void resend(long node) {
+        if (followers.remove(follower(node))) {
+            follow();
+        }
+    }
+
+    private Follower follower(long node) {
+        for (Follower follower : followers) {
+            if (follower.node == node) {
+                return follower;
+            }
+        }
+        return null;
+    }
+
+    // ---- the journal
+
+    /** Reads evicted records for a follower; false if that is not possible now. */
+    boolean read(List<RecordRef> records, Consumer<List<StoredRecord>> taker) {
+        return replicator.read(this, records, found -> {
+            taker.accept(found);
+            replicator.flushSoon(this);
+        });
+    }
+
+    /** The node has another journal. */
+    public void journalChanged() {
+        followers.forEach(Follower::readAgain);
+        replicator.flushSoon(this);
+    }
+
+    // ---- the end
+
+    /** Another node is the primary: returns the records as a replica; null if the session has ended. */
+    public Replica surrender() {
+        RecordSet records = log.surrender();
+        return records == null ? null : new Replica(clientId, place.id(), term, records);
+    }
+
+    @Override
+    public void end() {
+        state = State.ENDED;
+        followers.clear();
+        abortCatchUp();
+        replicator.forget(this);
+    }
+}

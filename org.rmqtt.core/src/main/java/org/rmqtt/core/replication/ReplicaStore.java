@@ -1,0 +1,384 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.ReceivedRecord;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.CopyChangeProto;
+import org.rmqtt.wire.CopyRecordProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The replicas that this node holds as a follower. Each accepts changes of the current term only: once this node has applied the
+ * start of a new term, the previous primary can commit nothing more. Thread-safe; nothing blocks.
+ */
+public final class ReplicaStore {
+    /** A copy is what it was when the term began; so is that of a session that begins with the term. */
+    static final int FOLLOW = 1;
+
+    /** All records follow. */
+    static final int ANEW = 2;
+
+    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.copies.CopyStore");
+
+    private final NodeJournal node;
+    private final Function<String, ClientRecord> clients;
+
+    private final Map<Long, Place> places = new ConcurrentHashMap<>();
+    /** The inbox of each client that has one. */
+    private final Map<String, Long> latest = new ConcurrentHashMap<>();
+
+    /** What there is of one inbox; guarded by the bin of {@link #places} that it is in. */
+    private static final class Place {
+        Replica held;
+        Replica incoming;
+
+        /** Sessions are still to give their records; who waits for them. */
+        List<Runnable> surrender;
+
+        /** How many: a client may have come and gone again before the loop of its first session gets to it. */
+        int leaving;
+
+        boolean isEmpty() {
+            return held == null && incoming == null && surrender == null;
+        }
+    }
+
+    /** An empty store; {@code clients} looks up a client in the shared state, on any thread. */
+    public ReplicaStore(NodeJournal node, Function<String, ClientRecord> clients) {
+        this.node = node;
+        this.clients = clients;
+    }
+
+    /** How many inboxes there are. */
+    public int size() {
+        return places.size();
+    }
+
+    /** The nodes that own the sessions of which this node has a replica. */
+    public Set<Long> primaries() {
+        return held().stream()
+                .map(held -> held.clientId == null ? null : clients.apply(held.clientId))
+                .filter(Objects::nonNull)
+                .map(client -> client.owner().id())
+                .collect(Collectors.toSet());
+    }
+
+    // ---- what a primary tells
+
+    /** Takes a change; whoever wants to know when it is on the disk asks the journal. */
+    public void take(CopyChangeProto change) {
+        places.compute(change.getInbox(), (id, known) -> {
+            Place place = known == null ? new Place() : known;
+            take(place, change);
+            return place.isEmpty() ? null : place;
+        });
+    }
+
+    private void take(Place place, CopyChangeProto change) {
+        Replica into = place.incoming != null && place.incoming.term == change.getTerm() ? place.incoming : place.held;
+        String clientId = change.getBegin() == 0 && into != null ? into.clientId : change.getClientId();
+        // what an earlier process has kept gets a name when its primary begins anew
+        ClientRecord client = clientId == null || clientId.isEmpty() ? null : clients.apply(clientId);
+        InboxPlace now = client == null ? null : client.inbox();
+        if (now == null || now.id() != change.getInbox() || now.term() != change.getTerm()) {
+            // the sender is not the primary any more, and is about to learn that
+            return;
+        }
+        if (change.getBegin() == ANEW) {
+            drop(place.incoming);
+            place.incoming = new Replica(clientId, change.getInbox(), change.getTerm(), new RecordSet(node));
+            into = place.incoming;
+        } else if (change.getBegin() == FOLLOW) {
+            if (into == null) {
+                into = empty(clientId, now);
+                place.held = into;
+            }
+            into.clientId = clientId;
+            into.term = change.getTerm();
+        }
+        if (into == null || into.term != change.getTerm()) {
+            LOG.error("Ignored a change to the inbox of {}: this node has no replica of it", clientId);
+            return;
+        }
+
+        apply(change, into);
+        if (into == place.incoming && change.getWhole()) {
+            into.records.assign(Owner.ofInbox(into.id));
+            drop(place.held);
+            place.held = into;
+            place.incoming = null;
+        }
+    }
+
+    private Replica empty(String clientId, InboxPlace place) {
+        return new Replica(clientId, place.id(), place.term(), RecordSet.empty(node, Owner.ofInbox(place.id())));
+    }
+
+    private static void apply(CopyChangeProto change, Replica into) {
+        for (CopyRecordProto record : change.getRecordsList()) {
+            into.records.add(record.getNumber(), ReceivedRecord.of(record), false);
+        }
+        for (long number : change.getDroppedList()) {
+            into.version += into.records.remove(number) ? 1 : 0;
+        }
+    }
+
+    private static void drop(Replica replica) {
+        if (replica != null) {
+            replica.records.clear();
+        }
+    }
+
+    // ---- this node becomes a primary, or is one no more
+
+    /**
+     * A session of this node is about to give its records; before anybody can know that another node is the primary.
+     *
+     * @param inbox the inbox
+     */
+    public void expect(long inbox) {
+        places.compute(inbox, (id, known) -> {
+            Place place = known == null ? new Place() : known;
+            place.surrender = place.surrender == null ? new ArrayList<>(1) : place.surrender;
+            place.leaving++;
+            return place;
+        });
+    }
+
+    /** The session has handed over its records; {@code replica} is null if it had none. */
+    public void surrendered(long inbox, Replica replica) {
+        if (replica != null && replica.id != inbox) {
+            // the client has been imported with another inbox
+            drop(replica);
+            keep(inbox, null);
+        } else {
+            keep(inbox, replica);
+        }
+    }
+
+    private void keep(long inbox, Replica held) {
+        List<Runnable> waiting = new ArrayList<>();
+        places.compute(inbox, (id, known) -> {
+            Place place = known == null ? new Place() : known;
+            if (place.surrender != null && --place.leaving == 0) {
+                waiting.addAll(place.surrender);
+                place.surrender = null;
+            }
+            if (held != null && place.held != null && place.held.term > held.term) {
+                // the next primary has been quicker
+                drop(held);
+            } else if (held != null) {
+                drop(place.held);
+                place.held = held;
+            }
+            return place.isEmpty() ? null : place;
+        });
+        waiting.forEach(Runnable::run);
+        settle(inbox, held == null ? null : held.clientId);
+    }
+
+    /**
+     * Takes a snapshot of a replica for the primary of a term that this node has applied.
+     *
+     * @param taker gets it on any thread, after a previous session of this node has surrendered; null if there is no replica
+     */
+    public void snapshot(long inbox, Consumer<ReplicaSnapshot> taker) {
+        ReplicaSnapshot[] found = new ReplicaSnapshot[1];
+        boolean[] waits = new boolean[1];
+        places.computeIfPresent(inbox, (id, place) -> {
+            if (place.surrender != null) {
+                place.surrender.add(() -> snapshot(id, taker));
+                waits[0] = true;
+            } else if (place.held != null) {
+                found[0] = new ReplicaSnapshot(this, place.held);
+            }
+            return place;
+        });
+        if (!waits[0]) {
+            taker.accept(found[0]);
+        }
+    }
+
+    /** Whether all records of a snapshot are still where they were. */
+    boolean isValid(ReplicaSnapshot snapshot) {
+        boolean[] isValid = new boolean[1];
+        places.computeIfPresent(snapshot.inbox(), (id, place) -> {
+            isValid[0] = snapshot.isOf(place.held);
+            return place;
+        });
+        return isValid[0];
+    }
+
+    /** Hands the records of a replica to a session of this node; null if the replica has changed since the snapshot. */
+    public RecordSet promote(ReplicaSnapshot snapshot) {
+        RecordSet[] records = new RecordSet[1];
+        places.computeIfPresent(snapshot.inbox(), (id, place) -> {
+            if (snapshot.isOf(place.held)) {
+                records[0] = place.held.records;
+                place.held = null;
+                drop(place.incoming);
+                place.incoming = null;
+            }
+            return place.isEmpty() ? null : place;
+        });
+        return records[0];
+    }
+
+    Journal journal() {
+        return node.current();
+    }
+
+    // ---- what the shared state says
+
+    /** The copies of an inbox have changed: what two others keep is thrown away, and so is what an earlier session held. */
+    public void placed(ClientRecord client, long ownNode) {
+        InboxPlace place = client.inbox();
+        Long known = place == null ? null : latest.put(client.clientId(), place.id());
+        if (known != null && known != place.id()) {
+            forget(known);
+        }
+        if (client.inbox() != null && client.inbox().isDroppedBy(ownNode)) {
+            forget(client.inbox().id());
+        } else if (place != null) {
+            begin(client, ownNode);
+        }
+    }
+
+    /** The second node of a session that begins has all of it, which is nothing: also if the primary dies before it says so. */
+    private void begin(ClientRecord client, long ownNode) {
+        InboxPlace place = client.inbox();
+        if (place.isAsBegun()
+                && client.owner().id() != ownNode
+                && place.copies().contains(ownNode)) {
+            restore(empty(client.clientId(), place));
+        }
+    }
+
+    /** A copy that came in while the state has changed may be one too many. */
+    private void settle(long inbox, String clientId) {
+        ClientRecord client = clientId == null ? null : clients.apply(clientId);
+        if (clientId != null
+                && (client == null || client.inbox() == null || client.inbox().id() != inbox)) {
+            forget(inbox);
+        }
+    }
+
+    /** A session is over. */
+    public void removed(ClientRecord client) {
+        latest.remove(client.clientId());
+        forget(client.inbox().id());
+    }
+
+    /** What there is of an inbox is of no use any more. */
+    public void forget(long inbox) {
+        places.computeIfPresent(inbox, (id, place) -> {
+            drop(place.held);
+            drop(place.incoming);
+            place.held = null;
+            place.incoming = null;
+            return place.isEmpty() ? null : place;
+        });
+    }
+
+    // ---- for the journal
+
+    /** What an earlier process has kept; nothing if there is a copy by now. */
+    void restore(Replica held) {
+        places.compute(held.id, (id, known) -> {
+            Place place = known == null ? new Place() : known;
+            if (place.isEmpty()) {
+                place.held = held;
+            } else {
+                drop(held);
+            }
+            return place;
+        });
+    }
+
+    /** The copies that there are. */
+    List<Replica> held() {
+        List<Replica> all = new ArrayList<>();
+        places.keySet()
+                .forEach(inbox -> places.computeIfPresent(inbox, (id, place) -> {
+                    if (place.held != null) {
+                        all.add(place.held);
+                    }
+                    return place;
+                }));
+        return all;
+    }
+
+    /** Changes where the records of all replicas are, also of those that are being filled. */
+    void relocateAll(Consumer<RecordSet> action) {
+        places.keySet()
+                .forEach(inbox -> places.computeIfPresent(inbox, (id, place) -> {
+                    Stream.of(place.held, place.incoming)
+                            .filter(Objects::nonNull)
+                            .forEach(replica -> {
+                                replica.version++;
+                                action.accept(replica.records);
+                            });
+                    return place;
+                }));
+    }
+
+    /** Changes where the records of one replica are, unless it has been replaced. */
+    void relocate(Replica replica, Consumer<RecordSet> action) {
+        places.computeIfPresent(replica.id, (id, place) -> {
+            if (place.held == replica) {
+                action.accept(replica.records);
+            }
+            return place;
+        });
+    }
+
+    // ---- this node comes into the cluster
+
+    /** This node follows the shared state from now on: what it is not named for goes. */
+    public void follow(Collection<ClientRecord> all, NodeRef own) {
+        long ownNode = own.id();
+        Map<Long, ClientRecord> known = new HashMap<>();
+        all.stream()
+                .filter(client -> client.inbox() != null)
+                .forEach(client -> known.put(client.inbox().id(), client));
+        for (long inbox : List.copyOf(places.keySet())) {
+            ClientRecord client = known.get(inbox);
+            if (client == null
+                    || !client.inbox().copies().contains(ownNode) && !isBeingFilled(client.inbox(), ownNode)) {
+                forget(inbox);
+            }
+        }
+        // these began while this node was joining, or inside a snapshot
+        known.values().stream()
+                .filter(client -> client.inbox().id() > own.incarnation())
+                .forEach(client -> begin(client, ownNode));
+    }
+
+    /** Whether the present primary has sent something already: it is about to name this node. */
+    private boolean isBeingFilled(InboxPlace now, long ownNode) {
+        boolean[] is = new boolean[1];
+        places.computeIfPresent(now.id(), (id, place) -> {
+            is[0] = Stream.of(place.held, place.incoming).anyMatch(each -> each != null && each.term == now.term());
+            return place;
+        });
+        return is[0] && !now.isDroppedBy(ownNode);
+    }
+}

@@ -1,0 +1,295 @@
+package org.rmqtt.core.session;
+
+import java.util.ArrayDeque;
+import java.util.List;
+import org.rmqtt.api.connection.Connection;
+import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.PubAck;
+import org.rmqtt.api.packet.PubComp;
+import org.rmqtt.api.packet.PubRec;
+import org.rmqtt.api.packet.PubRel;
+
+/**
+ * The QoS 1 and 2 messages that have been sent to a client: the receive window, acknowledgements and retransmission. Confined to
+ * the session's loop.
+ */
+public final class InflightMessages {
+    private final Outbound outbound;
+    private final OutboundWindow window = new OutboundWindow();
+
+    // these live as long as the connection
+    private boolean v5;
+    private int quota;
+    private long retryNanos;
+    private boolean isFinishing;
+
+    /** What has still to be sent again on this connection; null if there is nothing. */
+    private ArrayDeque<Inflight> resend;
+
+    InflightMessages(Outbound outbound) {
+        this.outbound = outbound;
+    }
+
+    private Session session() {
+        return outbound.session();
+    }
+
+    OutboundWindow window() {
+        return window;
+    }
+
+    int nextPacketId() {
+        return window.nextId();
+    }
+
+    /** Nobody knows which packet identifiers the client still holds. */
+    void randomizePacketIds() {
+        window.beginAnywhere(session().context().env());
+    }
+
+    /** Whether the window has room for one more message. */
+    boolean hasRoom() {
+        return quota > 0 && !isFinishing;
+    }
+
+    boolean isFinishing() {
+        return isFinishing;
+    }
+
+    boolean isResending() {
+        return resend != null;
+    }
+
+    /** How many messages could be in flight now, and so wait only for their commit. */
+    int unusedWindow() {
+        return outbound.maySendAtOnce() ? quota : 0;
+    }
+
+    /** A message has been sent for the first time. */
+    void add(Inflight inflight) {
+        if (retryNanos > 0) {
+            inflight.sentNanos = session().context().env().nanoTime();
+        }
+        window.add(inflight);
+        outbound.memory().sent(inflight);
+        charge(inflight);
+    }
+
+    /** A message counts until its last acknowledgement, also if only its PUBREL is sent [MQTT5-3.3.4-9]. */
+    private void charge(Inflight inflight) {
+        inflight.counts = true;
+        quota--;
+    }
+
+    // ---- the connection comes and goes
+
+    void attach(ConnectionPolicy.Delivery policy, boolean isV5, int receiveMaximum) {
+        v5 = isV5;
+        isFinishing = false;
+        quota = Math.min(receiveMaximum, policy.maxInflight());
+        retryNanos = v5 ? 0 : policy.retryInterval().toNanos();
+        resend = window.size() == 0 ? null : new ArrayDeque<>(window.inOrder());
+        if (resend != null) {
+            resend.forEach(inflight -> inflight.counts = false);
+        }
+    }
+
+    void detach() {
+        resend = null;
+    }
+
+    /** The connection is about to end: nothing more is sent that needs an answer. Returns whether all answers have arrived. */
+    public boolean finish() {
+        isFinishing = true;
+        return window.size() == 0;
+    }
+
+    /** Persists which messages the client may have received. */
+    void persistSent() {
+        if (!session().inbox().isPersistent()) {
+            return;
+        }
+        List<Inflight> sent = window.inOrder();
+        if (outbound.connection() != null) {
+            session().inbox().attached(sent.size() + quota);
+        } else {
+            session().inbox().detached(sent.isEmpty() ? 0 : sent.get(sent.size() - 1).packetId);
+        }
+    }
+
+    // ---- retransmission
+
+    /** Sends again what was in flight when the last connection ended; true when nothing is left to send. */
+    boolean resend() {
+        for (Inflight next = resend.peek(); next != null; next = resend.peek()) {
+            if (window.get(next.packetId) != next) {
+                resend.poll();
+            } else if (next.state == InflightState.RELEASED) {
+                resend.poll();
+                charge(next);
+                sendPubRel(next);
+            } else if (outbound.mayWrite(next.qos) && (next.stored == null || next.stored.maySend(outbound::drain))) {
+                resend.poll();
+                resend(next);
+            } else {
+                return false;
+            }
+        }
+        resend = null;
+        return true;
+    }
+
+    private void resend(Inflight inflight) {
+        boolean isWithheld = outbound.isWithheld(inflight.message);
+        if (!isWithheld && repeat(inflight)) {
+            inflight.sentNanos = session().context().env().nanoTime();
+            charge(inflight);
+            return;
+        }
+        remove(inflight);
+        if (isWithheld && inflight.qos == QoS.AT_LEAST_ONCE) {
+            SharedCopies.withheld(session(), inflight.message, inflight.qos, inflight.share);
+        } else {
+            SharedCopies.settled(session(), inflight.share);
+            events().dropped(session(), inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
+        }
+    }
+
+    /** MQTT 3 only: sends again what has not been acknowledged within the retry interval, as RMQTT does. */
+    public void retry(long nowNanos) {
+        assert session().loop().isInside();
+        Connection connection = outbound.connection();
+        if (retryNanos == 0 || window.size() == 0 || connection == null || resend != null) {
+            return;
+        }
+        for (Inflight inflight : window.inOrder()) {
+            if (nowNanos - inflight.sentNanos < retryNanos || !connection.isWritable()) {
+                return;
+            }
+            inflight.sentNanos = nowNanos;
+            if (inflight.state == InflightState.RELEASED) {
+                sendPubRel(inflight);
+            } else {
+                repeat(inflight);
+            }
+        }
+    }
+
+    private boolean repeat(Inflight inflight) {
+        return outbound.connection()
+                .publish(
+                        outbound.shown(inflight.message),
+                        null,
+                        inflight.qos,
+                        inflight.retain,
+                        true,
+                        inflight.packetId,
+                        inflight.subscriptionIds);
+    }
+
+    // ---- acknowledgements; false if the message with that identifier awaits another packet type
+
+    /** The client has a QoS 1 message. */
+    public boolean onPubAck(PubAck packet) {
+        Inflight inflight = window.get(packet.packetId());
+        if (inflight == null || inflight.qos != QoS.AT_LEAST_ONCE) {
+            return inflight == null;
+        }
+        complete(inflight, true);
+        return true;
+    }
+
+    /** The client has a QoS 2 message, or refuses it. */
+    public boolean onPubRec(PubRec packet) {
+        Inflight inflight = window.get(packet.packetId());
+        if (inflight == null) {
+            // an error ends the flow, whatever it was [MQTT5-4.3.3-4]
+            if (!packet.reason().isError()) {
+                outbound.connection()
+                        .send(new PubRel(
+                                packet.packetId(), v5 ? ReasonCode.PACKET_IDENTIFIER_NOT_FOUND : ReasonCode.SUCCESS));
+            }
+        } else if (inflight.qos != QoS.EXACTLY_ONCE) {
+            return false;
+        } else if (packet.reason().isError()) {
+            complete(inflight, true);
+        } else {
+            if (inflight.state == InflightState.SENT) {
+                inflight.state = InflightState.RELEASED;
+                events().acked(session(), inflight);
+                outbound.memory().settled(inflight);
+                inflight.message = null;
+                if (inflight.stored != null) {
+                    inflight.isReleasing = true;
+                    inflight.stored.received(() -> released(inflight));
+                }
+            }
+            sendPubRel(inflight);
+        }
+        return true;
+    }
+
+    /** PUBREL makes the client forget the packet identifier, so it is sent only when the PUBREC is committed. */
+    private void sendPubRel(Inflight inflight) {
+        if (!inflight.isReleasing) {
+            outbound.connection().send(new PubRel(inflight.packetId));
+        }
+    }
+
+    /** The PUBREC of a message is committed. */
+    void released(Inflight inflight) {
+        inflight.isReleasing = false;
+        if (outbound.connection() != null && window.get(inflight.packetId) == inflight) {
+            sendPubRel(inflight);
+        }
+    }
+
+    /** The client has released a QoS 2 message. */
+    public boolean onPubComp(PubComp packet) {
+        Inflight inflight = window.get(packet.packetId());
+        if (inflight == null || inflight.state != InflightState.RELEASED) {
+            return inflight == null;
+        }
+        complete(inflight, false);
+        return true;
+    }
+
+    /** Drops all messages in flight, and returns how many there were. */
+    int forgetAll() {
+        List<Inflight> sent = window.inOrder();
+        sent.forEach(inflight -> complete(inflight, false));
+        return sent.size();
+    }
+
+    private void complete(Inflight inflight, boolean isAcknowledged) {
+        remove(inflight);
+        if (inflight.qos == QoS.AT_LEAST_ONCE) {
+            SharedCopies.settled(session(), inflight.share);
+        }
+        if (inflight.counts) {
+            quota++;
+        }
+        if (isAcknowledged) {
+            events().acked(session(), inflight);
+        }
+        if (resend != null || outbound.hasBacklog()) {
+            outbound.drain();
+        }
+    }
+
+    /** Removes a message from the window and from the inbox. */
+    void remove(Inflight inflight) {
+        window.remove(inflight);
+        outbound.memory().settled(inflight);
+        if (inflight.stored != null) {
+            inflight.stored.settle();
+        }
+    }
+
+    private ClientEvents events() {
+        return session().context().clientEvents();
+    }
+}

@@ -1,0 +1,240 @@
+package org.rmqtt.core.session;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.inbox.Inbox;
+import org.rmqtt.core.inbox.InboxEntry;
+import org.rmqtt.core.inbox.RecoveredContent;
+import org.rmqtt.wire.KeptOwedProto;
+
+/**
+ * Operations on everything that a session holds for its client: restoring it, persisting it, handing it over and dropping it.
+ * Confined to the session's loop.
+ */
+record OutboundContent(Outbound outbound) {
+    private Session session() {
+        return outbound.session();
+    }
+
+    private InflightMessages inflight() {
+        return outbound.inflightMessages();
+    }
+
+    private OutboundWindow window() {
+        return inflight().window();
+    }
+
+    private ClientQueue queue() {
+        return outbound.queue();
+    }
+
+    /** Takes the recovered content of the inbox; before the first connection. */
+    void restore(RecoveredContent content) {
+        // what came before the journal did is newer
+        List<Queued> newer = new ArrayList<>();
+        while (!queue().isEmpty()) {
+            newer.add(queue().take());
+        }
+        List<Inflight> sent = new ArrayList<>();
+        for (InboxEntry entry : content.released()) {
+            Inflight released = inflightOf(entry);
+            released.state = InflightState.RELEASED;
+            released.isReleasing = !entry.maySend(() -> inflight().released(released));
+            sent.add(released);
+        }
+        int place = 0;
+        for (InboxEntry entry : content.entries()) {
+            if (place++ < content.sent() && entry.packetId() != 0) {
+                sent.add(inflightOf(entry));
+            } else {
+                // recovery has seen to it that there is memory
+                queue().put(Queued.of(entry));
+                session().context().clientEvents().queued(session(), entry.message(), entry.qos());
+            }
+        }
+        if (content.evicted() != null) {
+            queue().put(content.evicted());
+        }
+        window().restore(sent, content.lastPacketId());
+        sent.forEach(outbound.memory()::sent);
+        newer.forEach(queued -> queue().put(persisted(queued)));
+        queue().trim();
+        if (!queue().isEmpty()) {
+            session().context().counters().queued(queue().size());
+        }
+        for (KeptOwedProto pending : content.pendingRetained()) {
+            replay(new SessionContent.Owed(
+                    pending.getTopicsList(),
+                    QoS.of(pending.getQos()),
+                    pending.getSubscriptionIdsCount() == 0
+                            ? null
+                            : pending.getSubscriptionIdsList().stream()
+                                    .mapToInt(Integer::intValue)
+                                    .toArray()));
+        }
+    }
+
+    private static Inflight inflightOf(InboxEntry entry) {
+        Inflight inflight = new Inflight(
+                entry.packetId(), entry.message(), entry.qos(), entry.retain(), entry.subscriptionIds(), entry.share());
+        inflight.stored = entry;
+        return inflight;
+    }
+
+    private void replay(SessionContent.Owed pending) {
+        outbound.replay(new RetainedReplay(session().context().services().retained(), pending));
+    }
+
+    /** Gives an inbox entry to each message that needs one and has none. */
+    void persistAll() {
+        Inbox inbox = session().inbox();
+        if (!inbox.isPersistent()) {
+            return;
+        }
+        if (outbound.connection() != null || window().size() > 0) {
+            inflight().persistSent();
+        }
+        for (Inflight sent : window().inOrder()) {
+            if (sent.stored == null && sent.state == InflightState.RELEASED) {
+                sent.stored = inbox.released(sent.packetId);
+            } else if (sent.stored == null) {
+                sent.stored = inbox.hold(sent.message, sent.qos, sent.retain, sent.subscriptionIds, sent.share);
+                inbox.append(sent.stored, sent.packetId, true);
+            }
+        }
+        queue().replaceAll(this::persisted);
+    }
+
+    private Queued persisted(Queued queued) {
+        Inbox inbox = session().inbox();
+        if (queued.stored() != null || !inbox.stores(queued.qos())) {
+            return queued;
+        }
+        InboxEntry entry = entryOf(queued);
+        inbox.append(entry, inflight().nextPacketId(), true);
+        return Queued.of(entry);
+    }
+
+    private InboxEntry entryOf(Queued queued) {
+        return session()
+                .inbox()
+                .hold(queued.message(), queued.qos(), queued.retain(), queued.subscriptionIds(), queued.share());
+    }
+
+    /** Another node is the primary: writes everything to the inbox, QoS 0 messages included, and forgets it. */
+    void surrender() {
+        Inbox inbox = session().inbox();
+        outbound.release();
+        for (Inflight sent : window().inOrder()) {
+            sent.stored.write();
+            outbound.memory().settled(sent);
+        }
+        for (Queued queued : queue()) {
+            InboxEntry entry = queued.stored();
+            if (entry == null) {
+                entry = entryOf(queued);
+                inbox.append(entry, 0, true);
+            }
+            entry.write();
+        }
+        for (SessionContent.Owed pending : outbound.takePendingRetained()) {
+            KeptOwedProto.Builder proto = KeptOwedProto.newBuilder()
+                    .addAllTopics(pending.topics())
+                    .setQos(pending.qos().value());
+            if (pending.subscriptionIds() != null) {
+                Arrays.stream(pending.subscriptionIds()).forEach(proto::addSubscriptionIds);
+            }
+            inbox.appendPendingRetained(proto.build());
+        }
+        queue().letGo();
+        window().clear();
+    }
+
+    // ---- between the nodes of a broadcast cluster
+
+    SessionContent copy(List<Integer> unreleased) {
+        return SessionContent.of(window(), queue(), unreleased, outbound.maxQueued(), outbound.pendingRetained());
+    }
+
+    void replace(SessionContent content) {
+        List<Queued> before = new ArrayList<>();
+        queue().forEach(before::add);
+        queue().clear();
+        outbound.bound(Math.max(outbound.maxQueued(), content.maxQueue()));
+        content.waiting().forEach(outbound::enqueue);
+        List<Inflight> sent = content.underWay();
+        window().restore(sent, content.lastPacketId());
+        sent.forEach(outbound.memory()::sent);
+        content.retained().forEach(this::replay);
+        session().persist();
+        persistAll();
+        session().context().delivery().persistence().journal().appendAll();
+        // publishers may wait for these
+        session().inbox().whenCommitted(() -> before.forEach(Queued::settle));
+    }
+
+    // ---- the end
+
+    /** The content is on another node now, or nowhere. */
+    void clear() {
+        outbound.detach();
+        SharedCopies.settled(session(), window().inOrder(), queue());
+        settleAll();
+        queue().clear();
+        outbound.dropHeld();
+    }
+
+    /**
+     * The session ends; other members of shared groups get what came by their subscriptions.
+     *
+     * @param missed gets the numbers of the other messages that the client has not acknowledged; null if nobody asks
+     */
+    void end(Consumer<Set<Long>> missed) {
+        outbound.detach();
+        outbound.release();
+        Set<Long> numbers = missed == null ? Set.of() : unacknowledged();
+        SharedCopies.passOn(session(), window().inOrder(), queue());
+        settleAll();
+        queue().end(
+                        missed != null || session().context().clientEvents().wantsDropped(),
+                        evicted -> {
+                            SharedCopies.passOn(session(), List.of(), List.of(evicted));
+                            if (missed != null && evicted.share() == null) {
+                                numbers.add(evicted.message().number());
+                            }
+                            evicted.settle();
+                        },
+                        () -> {
+                            if (missed != null) {
+                                missed.accept(numbers);
+                            }
+                        });
+    }
+
+    private Set<Long> unacknowledged() {
+        Set<Long> numbers = new HashSet<>();
+        for (Queued queued : queue()) {
+            if (queued.share() == null) {
+                numbers.add(queued.message().number());
+            }
+        }
+        for (Inflight sent : window().inOrder()) {
+            if (sent.share == null && sent.message != null) {
+                numbers.add(sent.message.number());
+            }
+        }
+        return numbers;
+    }
+
+    /** Settles everything that is in memory. */
+    private void settleAll() {
+        window().inOrder().forEach(inflight()::remove);
+        queue().forEach(Queued::settle);
+        outbound.takePendingRetained();
+    }
+}

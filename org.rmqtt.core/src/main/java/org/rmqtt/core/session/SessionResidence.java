@@ -1,0 +1,73 @@
+package org.rmqtt.core.session;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.rmqtt.api.connection.SessionLoop;
+
+/** The {@link Residence} of a session, and which messages this node delivers to it. Changed on the session's loop unless stated. */
+public final class SessionResidence {
+    private static final long NOT_OWNED = -1;
+
+    private volatile Residence state;
+
+    /** The log index from which this node owns the client; 0 if the session began here. */
+    private volatile long ownedFrom;
+
+    /** Null unless somebody waits for the end of the recovery. */
+    private List<Runnable> waiters;
+
+    SessionResidence(Residence initial, long ownedFrom) {
+        this.state = initial;
+        this.ownedFrom = ownedFrom;
+    }
+
+    Residence state() {
+        return state;
+    }
+
+    /** Moves to another state; those who wait for the recovery continue in a later task. */
+    void moveTo(Residence next, SessionLoop loop) {
+        if (!state.mayBecome(next)) {
+            throw new IllegalStateException("a session cannot go from " + state + " to " + next);
+        }
+        state = next;
+        if (waiters != null) {
+            waiters.forEach(loop::execute);
+            waiters = null;
+        }
+    }
+
+    void whenRecovered(Runnable action) {
+        waiters = waiters == null ? new ArrayList<>(1) : waiters;
+        waiters.add(action);
+    }
+
+    /** Whether the content is still to come from a replica; any thread. */
+    public boolean isRecovering() {
+        return state == Residence.RECOVERING;
+    }
+
+    /** Whether this node has owned the client since exactly this index; any thread. */
+    public boolean isOwnedSince(long index) {
+        return ownedFrom == index;
+    }
+
+    /** Whether a message that was routed at an index is for this node to deliver; any thread. Others follow the client. */
+    public boolean takes(long index) {
+        long from = ownedFrom;
+        return from != NOT_OWNED && from <= index;
+    }
+
+    /**
+     * Another node owns the client; the applier calls this before the routes change. They change one by one, and a message on a
+     * later route would overtake one that has missed an earlier route and follows the client.
+     */
+    public void disown() {
+        ownedFrom = NOT_OWNED;
+    }
+
+    /** The node is alone again, and log indexes mean something else; any thread. */
+    public void resetOwnership() {
+        ownedFrom = 0;
+    }
+}
