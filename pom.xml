@@ -54,6 +54,7 @@
     <module>org.rmqtt.cluster.raft</module>
     <module>run</module>
     <module>org.rmqtt.embedded</module>
+    <module>org.rmqtt.simulator</module>
     <module>org.rmqtt.bench</module>
     <module>org.rmqtt.framework.test</module>
     <module>org.rmqtt.itest</module>
