@@ -24,6 +24,9 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.loop.SystemEnvironment;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
@@ -82,7 +85,8 @@ public class FanOutBenchmark {
                             List.of(new Command.Filter(filter, SubscriptionOptions.of(QoS.AT_MOST_ONCE))),
                             false));
         }
-        deliveries = new NodeDelivery(List.of(loop), new Routing(table));
+        Environment env = SystemEnvironment.INSTANCE;
+        deliveries = new NodeDelivery(env, List.of(loop), new Routing(table), new MemoryBudget(env, Long.MAX_VALUE));
     }
 
     /** Routes one message. */
@@ -115,18 +119,8 @@ public class FanOutBenchmark {
         }
 
         @Override
-        public boolean takes(long index, long turn) {
+        public boolean takes(long index) {
             return true;
-        }
-
-        @Override
-        public boolean isOwed(long goneAt, long routedAt) {
-            return false;
-        }
-
-        @Override
-        public void deliverOwed(Message message) {
-            throw new UnsupportedOperationException("no node dies here");
         }
 
         @Override
