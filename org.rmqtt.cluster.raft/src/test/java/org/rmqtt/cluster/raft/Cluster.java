@@ -40,7 +40,11 @@ final class Cluster implements AutoCloseable {
     }
 
     Member start(long id) {
-        Member member = new Member(id, disk(id), keys());
+        return start(id, new HashList());
+    }
+
+    Member start(long id, HashList state) {
+        Member member = new Member(id, disk(id), keys(), state);
         members.put(id, member);
         return member;
     }

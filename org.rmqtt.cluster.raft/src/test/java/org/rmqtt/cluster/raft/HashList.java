@@ -26,6 +26,9 @@ final class HashList implements StateMachine {
 
     volatile int highestLevel = 1;
 
+    /** The lowest level at which this release runs beside another node. */
+    volatile int lowestLevel;
+
     /** What holds up applying, and the writing of images. */
     volatile Runnable beforeApply = () -> {};
 
@@ -148,6 +151,11 @@ final class HashList implements StateMachine {
     @Override
     public int highestLevel() {
         return highestLevel;
+    }
+
+    @Override
+    public int lowestLevel() {
+        return lowestLevel;
     }
 
     synchronized long hash() {

@@ -136,6 +136,36 @@ class RepairTest {
     }
 
     @Test
+    void aReleaseThatNeedsAHigherLevelStaysOutUntilAllNodesAreUpgradedTogether() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
+            cluster.ports.keySet().forEach(id -> cluster.start(id, atLevel2(0, 2)));
+            cluster.awaitLogs().stop(3);
+
+            Member upgraded = cluster.start(3, atLevel2(3, 3));
+            until("it says why", () -> upgraded.node
+                    .status()
+                    .reason()
+                    .contains("runs an older release at state level 2, and a rolling update needs level 3. "
+                            + "Stop all nodes, upgrade them, and start them again"));
+            assertThat(upgraded.node.status().state()).isEqualTo("down");
+            assertThat(upgraded.log).isNull();
+
+            cluster.stopAll();
+            cluster.ports.keySet().forEach(id -> cluster.start(id, atLevel2(3, 3)));
+            cluster.awaitLogs();
+        }
+    }
+
+    /** A state at level 2 in a release that runs at these levels. */
+    private static HashList atLevel2(int lowest, int highest) {
+        HashList state = new HashList();
+        state.level = 2;
+        state.lowestLevel = lowest;
+        state.highestLevel = highest;
+        return state;
+    }
+
+    @Test
     void endsTheProcessWhenTheConfigurationSaysSo() {
         try (Cluster cluster = new Cluster(folder, 2)) {
             cluster.extra.put("health_exit__on__node__unavailable", true);
