@@ -17,16 +17,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.cluster.FaultSchedule.Step;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.History;
 import org.rmqtt.itest.fixture.History.Return;
-import org.rmqtt.itest.fixture.History.Unheard;
 import org.rmqtt.itest.fixture.HistoryRules;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
 
@@ -38,8 +34,6 @@ final class FaultRun implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
     private static final long SLOW_MILLIS = 40;
     private static final int SHOWN = 25;
-    private static final Pattern UNHEARD =
-            Pattern.compile("client (\\S+) is handed over although nodes \\[([\\d, ]*)] have not said");
     private static final String STAMP = "yyyy-MM-dd HH:mm:ss.SSS";
 
     private final ClusterNodes nodes;
@@ -132,7 +126,7 @@ final class FaultRun implements AutoCloseable {
     }
 
     private HistoryRules rules() {
-        return new HistoryRules(history, returns(), unheard(), begin);
+        return new HistoryRules(history, returns(), begin);
     }
 
     /** The nodes that have lived through a time in which the others gave them up. */
@@ -171,25 +165,6 @@ final class FaultRun implements AutoCloseable {
                 .filter(at -> at <= noticed)
                 .max()
                 .orElse(noticed);
-    }
-
-    /** The sessions that a node has handed over without having heard of all. */
-    private List<Unheard> unheard() {
-        List<Unheard> unheard = new ArrayList<>();
-        for (int i = 1; i <= size; i++) {
-            for (String line : said(i)) {
-                Matcher matcher = UNHEARD.matcher(line);
-                if (matcher.find()) {
-                    Set<Integer> silent = Pattern.compile(", ")
-                            .splitAsStream(matcher.group(2))
-                            .filter(each -> !each.isEmpty())
-                            .map(Integer::valueOf)
-                            .collect(Collectors.toSet());
-                    unheard.add(new Unheard(matcher.group(1), silent, nanosOf(line)));
-                }
-            }
-        }
-        return unheard;
     }
 
     /** What a node has said since the run began, also in processes that were killed. */

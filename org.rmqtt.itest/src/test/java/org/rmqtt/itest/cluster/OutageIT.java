@@ -64,7 +64,7 @@ class OutageIT {
             client.publish("alone/t", "1", 1);
             assertThat(client.next()).isEqualTo("alone/t=1");
             assertThat(client.stayedConnected()).isTrue();
-            assertThat(nodes.node(1).output()).doesNotContain("could not take leave");
+            assertThat(nodes.node(1).output()).doesNotContain("Leaving the cluster gracefully timed out");
         }
     }
 }
