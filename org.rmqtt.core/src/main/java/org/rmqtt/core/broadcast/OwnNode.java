@@ -93,6 +93,6 @@ record OwnNode(
     static <T> CompletableFuture<List<T>> all(Stream<CompletableFuture<T>> steps) {
         List<CompletableFuture<T>> begun = steps.toList();
         return CompletableFuture.allOf(begun.toArray(CompletableFuture[]::new))
-                .thenApply(done -> begun.stream().map(CompletableFuture::join).toList());
+                .thenApply(done -> begun.stream().map(step -> step.getNow(null)).toList());
     }
 }
