@@ -1,52 +1,174 @@
 package org.rmqtt.itest.arch;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
-/** The shape of the code: no package cycles, imports in one direction, Netty where it belongs. */
+/** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
 class ArchitectureIT {
-    private static final JavaClasses ALL = new ClassFileImporter()
-            .importPaths(List.of(
-                            "api",
-                            "core",
-                            "transport",
-                            "config",
-                            "runtime",
-                            "console",
-                            "launcher",
-                            "http.api",
-                            "plugin.template")
-                    .stream()
-                    .map(bundle ->
-                            BrokerProcess.root().resolve("org.rmqtt." + bundle).resolve("target/classes"))
-                    .toArray(Path[]::new));
+    /** The main classes of every module. */
+    private static final JavaClasses ALL = importModules();
+
+    /** The core without its one adapter package. */
+    private static final DescribedPredicate<JavaClass> SIMULATED =
+            resideInAPackage("org.rmqtt.core..").and(resideOutsideOfPackage("org.rmqtt.core.loop.."));
+
+    /** Each pattern matches {@code Class.member}, with the class that is accessed or one of its supertypes. */
+    private static final Pattern CLOCKS = anyOf(
+            "System.(nanoTime|currentTimeMillis)",
+            "(Temporal|MonthDay).now",
+            "InstantSource.(system|tick).*",
+            "Calendar.getInstance",
+            "Date.<init>\\(\\)");
+
+    private static final Pattern THREADS = anyOf(
+            "Thread.(<init>|start|sleep|join)",
+            "(Executors|ThreadPoolExecutor|ForkJoinPool|ForkJoinTask|LockSupport|Timer)\\..*",
+            "TimeUnit.(sleep|timedJoin|timedWait)",
+            "CompletableFuture.(orTimeout|completeOnTimeout|delayedExecutor)");
+
+    private static final Pattern BLOCKING = anyOf(
+            "Future.(get|join)",
+            "(CountDownLatch|CyclicBarrier|Phaser|Exchanger|Condition)\\..*",
+            "Semaphore.acquire.*",
+            "BlockingQueue.(take|put)",
+            "ExecutorService.(awaitTermination|invokeAll|invokeAny)",
+            "Object.wait\\((long(,int)?)?\\)");
+
+    private static final Pattern UNSEEDED = anyOf(
+            "(ThreadLocalRandom|SecureRandom)\\..*",
+            "(Random|SplittableRandom).<init>\\(\\)",
+            "RandomGenerator.(getDefault|of)",
+            "UUID.randomUUID",
+            "(Math|StrictMath).random",
+            "Collections.shuffle\\(List\\)");
+
+    private static JavaClasses importModules() {
+        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
+            return new ClassFileImporter()
+                    .importPaths(modules.map(module -> module.resolve("target/classes/org/rmqtt"))
+                            .filter(Files::isDirectory)
+                            .toList());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** The parameter list is optional in a pattern. */
+    private static Pattern anyOf(String... members) {
+        return Pattern.compile("(" + String.join("|", members) + ")(\\(.*\\))?");
+    }
+
+    @Test
+    void everyModuleWithCodeIsChecked() throws IOException {
+        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
+            assertThat(modules.filter(module -> Files.isDirectory(module.resolve("src/main/java/org/rmqtt"))))
+                    .isNotEmpty()
+                    .allSatisfy(module -> assertThat(module.resolve("target/classes/org/rmqtt"))
+                            .isDirectory());
+        }
+    }
 
     @Test
     void packagesAreFreeOfCycles() {
         slices().matching("org.rmqtt.(**)").should().beFreeOfCycles().check(ALL);
     }
 
+    /** The simulator replays a seed only if all of these come from the injected {@code Environment}. */
+    @Test
+    void theCoreHasNoClocksThreadsBlockingOrRandomnessOfItsOwn() {
+        noClasses()
+                .that(SIMULATED)
+                .should()
+                .accessTargetWhere(describe("it bypasses the Environment", ArchitectureIT::bypassesTheEnvironment))
+                .check(ALL);
+    }
+
+    @Test
+    void theRuleAgainstBypassingTheEnvironmentFindsEachKind() {
+        JavaClass sample = new ClassFileImporter().importClass(Nondeterministic.class);
+
+        assertThat(sample.getMethods()).isNotEmpty().allSatisfy(method -> assertThat(
+                        method.getAccessesFromSelf().stream().anyMatch(ArchitectureIT::bypassesTheEnvironment))
+                .as(method.getName())
+                .isEqualTo(!method.getName().equals("allowed")));
+    }
+
+    private static boolean bypassesTheEnvironment(JavaAccess<?> access) {
+        JavaClass owner = access.getTargetOwner();
+        String parameters = access.getTarget() instanceof CodeUnitAccessTarget unit
+                ? unit.getRawParameterTypes().stream()
+                        .map(JavaClass::getSimpleName)
+                        .collect(joining(",", "(", ")"))
+                : "";
+        return Stream.of(List.of(owner), owner.getAllRawSuperclasses(), owner.getAllRawInterfaces())
+                .flatMap(Collection::stream)
+                .filter(type -> type.getPackageName().startsWith("java."))
+                .map(type -> type.getSimpleName() + "." + access.getName() + parameters)
+                .anyMatch(member -> Stream.of(CLOCKS, THREADS, BLOCKING, UNSEEDED)
+                        .anyMatch(forbidden -> forbidden.matcher(member).matches()));
+    }
+
+    @Test
+    void onlyCompositionRootsUseTheSystemEnvironment() {
+        noClasses()
+                .that(SIMULATED)
+                .and()
+                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker|HookRegistrar|LevelBits)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("org.rmqtt.core.loop.SystemEnvironment")
+                .check(ALL);
+    }
+
+    /** One replication mechanism: an inbox works without a cluster, and replication works without sessions. */
+    @ParameterizedTest
+    @CsvSource({
+        "env, env",
+        "journal, env|journal|wire",
+        "inbox, env|journal|wire|memory|metrics|routing|delivery|inbox",
+        "replication, env|journal|wire|memory|state|log|inbox|replication"
+    })
+    void durabilityPackagesDependOnLowerOnesOnly(String name, String allowed) {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.core." + name)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.rmqtt\\.core\\.(?!(" + allowed + ")\\.).*")
+                .check(ALL);
+    }
+
     @Test
     void theCoreUsesNettyForItsLoopsOnly() {
         noClasses()
-                .that()
-                .resideInAPackage("org.rmqtt.core..")
-                .and()
-                .resideOutsideOfPackage("org.rmqtt.core.loop..")
+                .that(SIMULATED)
                 .should()
                 .dependOnClassesThat()
                 .resideInAPackage("io.netty..")
@@ -78,18 +200,13 @@ class ArchitectureIT {
 
     /** From Java 25 on it has a single thread on two processors, and any plug-in may block that. */
     @Test
-    void nothingWaitsForTheCommonPool() throws IOException {
-        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
-            List<Path> classes = modules.map(module -> module.resolve("target/classes"))
-                    .filter(Files::isDirectory)
-                    .toList();
-            noClasses()
-                    .that()
-                    .resideOutsideOfPackages("org.rmqtt.bench..", "org.rmqtt.framework.test..")
-                    .should()
-                    .callMethodWhere(describe("the common pool does the work", ArchitectureIT::usesTheCommonPool))
-                    .check(new ClassFileImporter().importPaths(classes));
-        }
+    void nothingWaitsForTheCommonPool() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("org.rmqtt.bench..", "org.rmqtt.framework.test..")
+                .should()
+                .callMethodWhere(describe("the common pool does the work", ArchitectureIT::usesTheCommonPool))
+                .check(ALL);
     }
 
     private static boolean usesTheCommonPool(JavaMethodCall call) {
