@@ -1,0 +1,102 @@
+package org.rmqtt.simulator;
+
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/**
+ * One fault of a schedule.
+ *
+ * @param startMillis from the start of the workload
+ * @param seed decides whom it hits and how, so that leaving out one fault does not change the others
+ */
+record Fault(FaultKind kind, long startMillis, long durationMillis, long seed) {
+    /** Begins the fault; returns what ends it. */
+    Runnable begin(SimCluster cluster) {
+        Dice dice = new Dice(seed);
+        SimNode any = dice.pick(cluster.nodes());
+        SimNode node = dice.oneIn(4) && cluster.log().leader() != 0
+                ? cluster.node(cluster.log().leader())
+                : any;
+        cluster.note("FAULT " + kind + " begins on node" + node.id() + " for " + durationMillis + " ms");
+        return switch (kind) {
+            case CRASH -> restart(List.of(node), SimNode::kill);
+            case POWER -> restart(dice.oneIn(4) ? cluster.nodes() : List.of(node), SimNode::losePower);
+            case TERMINATE -> restart(List.of(node), SimNode::terminate);
+            case WIPE ->
+                restart(List.of(node), lost -> {
+                    lost.losePower();
+                    lost.disk().wipe();
+                });
+            case PAUSE -> node.pause();
+            case STALL -> stall(node, dice);
+            case PARTITION -> partition(cluster, node, dice);
+            case SLOW_DISK -> during(on -> node.disk().setSlow(on ? dice.pick(List.of(20, 200, 2000)) : 0));
+            case FULL_DISK -> during(node.disk()::setFull);
+            case ONE_WAY ->
+                oneWay(cluster, node.id(), dice.pick(cluster.nodes()).id());
+            case CLOCK -> jump(node.process(), dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
+            case UPDATE -> once(() -> node.updatePlugin(durationMillis));
+            case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis));
+            case STORAGE_RESTART -> once(() -> node.restartStorage(durationMillis));
+        };
+    }
+
+    private static Runnable restart(List<SimNode> nodes, Consumer<SimNode> end) {
+        nodes.forEach(end);
+        return () -> nodes.forEach(SimNode::start);
+    }
+
+    private static Runnable during(Consumer<Boolean> toggle) {
+        toggle.accept(true);
+        return () -> toggle.accept(false);
+    }
+
+    private static Runnable once(Runnable action) {
+        action.run();
+        return () -> {};
+    }
+
+    private static Runnable jump(SimProcess process, int millis) {
+        return process == null ? () -> {} : during(on -> process.setClockOffset(on ? millis : 0));
+    }
+
+    static Runnable stall(SimNode node, Dice dice) {
+        SimProcess process = node.process();
+        if (process == null) {
+            return () -> {};
+        }
+        SimExecutor loop = process.loop(dice.below(process.all().size())).thread();
+        return during((dice.oneIn(4) && node.applier() != null ? node.applier() : loop)::setStalled);
+    }
+
+    private static Runnable oneWay(SimCluster cluster, long from, long to) {
+        if (from == to) {
+            return () -> {};
+        }
+        cluster.network().cut(from, to);
+        return () -> cluster.network().heal(from, to);
+    }
+
+    private static Runnable partition(SimCluster cluster, SimNode node, Dice dice) {
+        Set<Long> side = new TreeSet<>(List.of(node.id()));
+        if (dice.oneIn(3)) {
+            side.add(dice.pick(cluster.nodes()).id());
+        }
+        cluster.note("the partition isolates " + side);
+        if (dice.oneIn(2)) {
+            for (SimNode other : cluster.nodes()) {
+                if (!side.contains(other.id())) {
+                    side.forEach(inside -> cluster.network().reset(inside, other.id()));
+                }
+            }
+        }
+        return cluster.partition(side);
+    }
+}

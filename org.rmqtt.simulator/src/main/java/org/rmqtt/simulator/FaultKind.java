@@ -1,0 +1,56 @@
+package org.rmqtt.simulator;
+
+import java.util.EnumSet;
+import java.util.Locale;
+import java.util.Set;
+
+/** What can go wrong in a run. Each run enables a random subset of the kinds that are switched on. */
+public enum FaultKind {
+    /** A process is killed, and started again. */
+    CRASH(true),
+    /** One or all machines lose power, with their unsynced writes. */
+    POWER(true),
+    /** A process is stopped, and continued. */
+    PAUSE(true),
+    /** One session loop, or the thread that applies the log, does not run. */
+    STALL(true),
+    /** Each fsync of a disk takes up to two seconds. */
+    SLOW_DISK(true),
+    /** The nodes are split into two sides, silently or with resets. */
+    PARTITION(true),
+    /** A node shuts down gracefully, and is started again. */
+    TERMINATE(false),
+    /** The cluster plug-in is updated in place. */
+    UPDATE(false),
+    /** The cluster plug-in is stopped, and started again. */
+    PLUGIN_STOP(false),
+    /** The storage plug-in is restarted. */
+    STORAGE_RESTART(false),
+    /** Writes to a disk fail. */
+    FULL_DISK(false),
+    /** A node dies, and returns with an empty disk. */
+    WIPE(false),
+    /** One link is cut in one direction. */
+    ONE_WAY(false),
+    /** The wall clock of a node jumps. */
+    CLOCK(false);
+
+    private final boolean isOnByDefault;
+
+    FaultKind(boolean isOnByDefault) {
+        this.isOnByDefault = isOnByDefault;
+    }
+
+    /** The kinds that are on unless the command line says otherwise. */
+    public static Set<FaultKind> defaults() {
+        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
+        kinds.removeIf(kind -> !kind.isOnByDefault);
+        return kinds;
+    }
+
+    /** The name on the command line. */
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,140 @@
+package org.rmqtt.simulator;
+
+import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
+import org.rmqtt.simulator.kernel.Dice;
+import picocli.CommandLine;
+import picocli.CommandLine.Option;
+
+/** The command line of the simulator. */
+@CommandLine.Command(
+        name = "simulate",
+        description = "Runs real brokers under simulated faults. The same arguments always give the same trace hash.",
+        sortOptions = false)
+public final class Simulate implements Callable<Integer> {
+    /** Only the first failures are shrunk, since each takes several runs. */
+    private static final int MAX_SHRUNK = 3;
+
+    @Option(
+            names = "--seed",
+            description = "The seed of the first run; each further run takes the next one. Default: 1.")
+    private long seed = 1;
+
+    @Option(names = "--runs", description = "How many runs. Default: 1.")
+    private int runs = 1;
+
+    @Option(
+            names = "--with",
+            split = ",",
+            paramLabel = "KIND",
+            description = "Switches fault kinds on: ${COMPLETION-CANDIDATES}.")
+    private List<FaultKind> with = new ArrayList<>();
+
+    @Option(names = "--without", split = ",", paramLabel = "KIND", description = "Switches fault kinds off.")
+    private List<FaultKind> without = new ArrayList<>();
+
+    @Option(
+            names = "--skip",
+            split = ",",
+            paramLabel = "N",
+            description = "Leaves these faults out of each schedule, counted from 0.")
+    private Set<Integer> skipped = new TreeSet<>();
+
+    @Option(names = "--stop-after", paramLabel = "N", description = "Stops after so many failed runs.")
+    private int maxFailures = Integer.MAX_VALUE;
+
+    @Option(names = "--verbose", description = "Prints every fault, command, log line and packet.")
+    private boolean isVerbose;
+
+    @Option(names = "--coverage", description = "Prints how many runs have reached each log line of the broker.")
+    private boolean showsCoverage;
+
+    @Option(names = "--help", usageHelp = true, description = "Prints this help.")
+    private boolean showsHelp;
+
+    private final PrintStream out;
+
+    Simulate(PrintStream out) {
+        this.out = out;
+    }
+
+    /** Exits with 0 if all runs pass, 1 if any fails, and 2 for a wrong command line. */
+    public static void main(String[] arguments) {
+        System.exit(run(System.out, arguments));
+    }
+
+    static int run(PrintStream out, String... arguments) {
+        return new CommandLine(new Simulate(out)).execute(arguments);
+    }
+
+    @Override
+    public Integer call() {
+        Set<FaultKind> kinds = FaultKind.defaults();
+        kinds.addAll(with);
+        without.forEach(kinds::remove);
+        if (kinds.isEmpty() || runs < 1) {
+            out.println("At least one run and one fault kind are needed.");
+            return CommandLine.ExitCode.USAGE;
+        }
+        out.println("Fault kinds: " + kinds + "; off: " + EnumSet.complementOf(EnumSet.copyOf(kinds)));
+        Map<String, Integer> reached = new TreeMap<>();
+        long hash = 0;
+        long deliveries = 0;
+        int failed = 0;
+        int done = 0;
+        for (; done < runs && failed < maxFailures; done++) {
+            Simulation simulation = new Simulation(seed + done, kinds, skipped);
+            Simulation.Result result = (isVerbose ? simulation.narrateTo(out::println) : simulation).run();
+            hash = Dice.mix(hash) ^ result.traceHash();
+            deliveries += result.deliveries();
+            result.reached().keySet().forEach(line -> reached.merge(line, 1, Integer::sum));
+            if (result.failure() != null) {
+                failed++;
+                report(seed + done, kinds, result, !isVerbose && failed <= MAX_SHRUNK);
+            }
+        }
+        if (showsCoverage) {
+            reached.forEach((line, count) -> out.printf("%7d  %s%n", count, line));
+            out.println(deliveries + " messages delivered");
+        }
+        out.printf("%d runs, %d failed, trace %016x%n", done, failed, hash);
+        return failed == 0 ? 0 : 1;
+    }
+
+    private void report(long failedSeed, Set<FaultKind> kinds, Simulation.Result result, boolean shrinks) {
+        Set<Integer> needless = new TreeSet<>(skipped);
+        for (int i = 0; shrinks && i < result.faults(); i++) {
+            if (needless.add(i)
+                    && !new Simulation(failedSeed, kinds, needless).run().kind().equals(result.kind())) {
+                needless.remove(i);
+            }
+        }
+        out.println("Seed " + failedSeed + " failed: " + result.failure().getMessage());
+        out.println("  replay with %d of %d faults: run/simulate --seed %d%s%s%s --verbose"
+                .formatted(
+                        result.faults() - needless.size(),
+                        result.faults(),
+                        failedSeed,
+                        option("--with", with),
+                        option("--without", without),
+                        option("--skip", needless)));
+        if (isVerbose) {
+            result.failure().printStackTrace(out);
+        }
+    }
+
+    private static String option(String name, Collection<?> values) {
+        return values.isEmpty()
+                ? ""
+                : values.stream().map(Object::toString).collect(Collectors.joining(",", " " + name + " ", ""));
+    }
+}

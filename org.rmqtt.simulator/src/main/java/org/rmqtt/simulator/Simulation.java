@@ -1,0 +1,205 @@
+package org.rmqtt.simulator;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/**
+ * One run: a cluster, a workload and a schedule of overlapping faults, all decided by a seed. After the last fault has ended, the
+ * cluster must finish everything within {@value #RECOVERY_MILLIS} simulated milliseconds.
+ */
+public final class Simulation {
+    private static final int WORKLOAD_MILLIS = 20_000;
+    private static final long RECOVERY_MILLIS = 90_000;
+    private static final long POLL_MILLIS = 500;
+
+    /** Late duplicates get this long to arrive. */
+    private static final long GRACE_MILLIS = 3000;
+
+    private final Dice dice;
+    private final SimCluster cluster;
+    private final Scheduler scheduler;
+    private final Workload workload;
+    private final List<Fault> faults = new ArrayList<>();
+    private final Set<Integer> skipped;
+    private final boolean stallsAtCommits;
+
+    /**
+     * What a run has shown.
+     *
+     * @param failure null if the run has passed
+     * @param faults how many faults its schedule has, skipped ones included
+     * @param reached how often each log line has occurred
+     */
+    public record Result(Throwable failure, long traceHash, int faults, int deliveries, Map<String, Integer> reached) {
+        /** The kind of the failure, without its details; empty if there is none. */
+        public String kind() {
+            String message = failure == null ? "" : String.valueOf(failure.getMessage());
+            return failure == null || failure instanceof AssertionError
+                    ? message.split(":")[0]
+                    : failure.getClass().getName();
+        }
+    }
+
+    /** A run without the faults at some positions of its schedule. */
+    public Simulation(long seed, Set<FaultKind> kinds, Set<Integer> skipped) {
+        this.dice = new Dice(seed);
+        this.skipped = skipped;
+        SimCluster.Settings settings = new SimCluster.Settings(
+                dice.pick(List.of(1, 3, 3, 3, 3, 3, 3, 4, 5, 5)),
+                Duration.ofMillis(dice.pick(List.of(2000, 5000))),
+                dice.oneIn(4) ? 512 << 10 : 64 << 20,
+                dice.oneIn(3) ? 32 << 20 : 256 << 20);
+        this.cluster = new SimCluster(dice.next(), settings);
+        this.scheduler = cluster.scheduler();
+        scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
+        this.workload = new Workload(cluster, dice.split());
+        List<FaultKind> swarm = new ArrayList<>(EnumSet.copyOf(kinds));
+        FaultKind always = dice.pick(swarm);
+        swarm.removeIf(kind -> kind != always && dice.oneIn(2));
+        this.stallsAtCommits = swarm.contains(FaultKind.STALL);
+        long start = 0;
+        for (int i = dice.between(2, 8); i > 0; i--) {
+            // a fault often hits while the cluster is still reacting to the one before
+            start = dice.oneIn(3) ? (start + dice.below(3000)) % WORKLOAD_MILLIS : dice.below(WORKLOAD_MILLIS);
+            long duration = dice.between(1, dice.pick(List.of(100, 2000, 8000, 15_000)));
+            faults.add(new Fault(dice.pick(swarm), start + POLL_MILLIS, duration, dice.next()));
+        }
+    }
+
+    /** Sends a line for everything that happens to a reader. */
+    public Simulation narrateTo(Consumer<String> reader) {
+        cluster.narrateTo(reader);
+        return this;
+    }
+
+    /** Runs it, once. */
+    public Result run() {
+        Throwable failure = null;
+        try {
+            cluster.note(cluster.settings().toString());
+            cluster.start();
+            workload.connect();
+            injectFaults();
+            judge();
+        } catch (Scheduler.Failure e) {
+            failure = e.getCause();
+        } catch (AssertionError e) {
+            failure = e;
+        }
+        int deliveries = workload.clients().stream()
+                .mapToInt(client -> client.deliveries().size())
+                .sum();
+        return new Result(failure, scheduler.traceHash(), faults.size(), deliveries, cluster.reached());
+    }
+
+    private void injectFaults() {
+        workload.setActive(true);
+        long end = WORKLOAD_MILLIS;
+        for (int i = 0; i < faults.size(); i++) {
+            if (!skipped.contains(i)) {
+                schedule(faults.get(i));
+                end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + POLL_MILLIS);
+            }
+        }
+        long activeUntil = scheduler.millis() + end;
+        cluster.log().onCommit(command -> {
+            boolean isMembership = command instanceof Command.NodeUp || command instanceof Command.NodeDown;
+            if (scheduler.millis() < activeUntil && (isMembership || dice.oneIn(10))) {
+                stirAtCommit(isMembership);
+            }
+        });
+        scheduler.runFor(end);
+        workload.setActive(false);
+    }
+
+    private void schedule(Fault fault) {
+        int lead = new Dice(fault.seed()).pick(List.of(2, 10, 50));
+        scheduler.afterMillis(fault.startMillis() - lead, () -> workload.stir(2 * lead));
+        scheduler.afterMillis(fault.startMillis() + fault.durationMillis() - lead, () -> workload.stir(2 * lead));
+        scheduler.afterMillis(fault.startMillis(), () -> {
+            Runnable end = fault.begin(cluster);
+            scheduler.afterMillis(fault.durationMillis(), () -> {
+                cluster.note("FAULT " + fault.kind() + " ends");
+                end.run();
+            });
+        });
+    }
+
+    /** The nodes learn of a command at different times, and their loops later still. */
+    private void stirAtCommit(boolean isMembership) {
+        if (isMembership) {
+            workload.stir(10);
+        }
+        if (stallsAtCommits) {
+            scheduler.afterMillis(dice.between(1, 300), Fault.stall(dice.pick(cluster.nodes()), dice));
+        }
+    }
+
+    private void judge() {
+        History history = new History(workload.clients());
+        long deadline = scheduler.millis() + RECOVERY_MILLIS;
+        for (int round = 0; round < 2; round++) {
+            Optional<String> unfinished;
+            do {
+                cluster.nodes().forEach(SimNode::start);
+                scheduler.runFor(round == 0 ? POLL_MILLIS : GRACE_MILLIS);
+                unfinished = history.unfinished().or(this::divergence);
+            } while (unfinished.isPresent() && scheduler.millis() < deadline);
+            Optional<String> problem = unfinished.isPresent()
+                    ? history.violation().or(history::unfinished).or(this::divergence)
+                    : history.violation();
+            if (problem.isPresent()) {
+                throw new AssertionError(problem.get());
+            }
+        }
+    }
+
+    /** In the end all nodes are members with the same retained messages, and every persistent session has two replicas. */
+    private Optional<String> divergence() {
+        if (!cluster.nodes().stream().allMatch(SimNode::isReady)) {
+            return Optional.of("not ready: a node does not accept clients");
+        }
+        List<Map<String, String>> retained =
+                cluster.nodes().stream().map(Simulation::retained).distinct().toList();
+        if (retained.size() > 1) {
+            return Optional.of("retained: the nodes disagree: " + retained);
+        }
+        Optional<String> lost = workload.clients().stream()
+                .flatMap(client -> client.acknowledged().stream())
+                .filter(message -> message.retain() && !retained.get(0).containsKey(message.topic()))
+                .findFirst()
+                .map(message -> "lost retained: nothing is retained for " + message.topic());
+        if (lost.isPresent() || cluster.nodes().size() == 1) {
+            return lost;
+        }
+        if (cluster.log().state().with(state -> state.nodes().size())
+                < cluster.nodes().size()) {
+            return Optional.of("not a member: a node has not joined the cluster again");
+        }
+        return cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() == 2)
+                ? Optional.empty()
+                : Optional.of("replicas: a session does not have two");
+    }
+
+    private static Map<String, String> retained(SimNode node) {
+        Map<String, String> values = new TreeMap<>();
+        node.broker()
+                .runtime()
+                .retained("retained/#", 0, 100)
+                .forEach(message -> values.put(message.topic(), SimClient.text(message.payload())));
+        return values;
+    }
+}

@@ -1,0 +1,158 @@
+package org.rmqtt.simulator;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+
+/** The clients of a run: they publish in bursts, move between nodes, and reconnect when their node is gone or silent. */
+final class Workload {
+    private static final long TICK_MILLIS = 200;
+    private static final long CONNECT_TIMEOUT_MILLIS = 15_000;
+    private static final int MAX_MESSAGES = 700;
+    private static final List<QoS> RELIABLE = List.of(QoS.AT_LEAST_ONCE, QoS.EXACTLY_ONCE, QoS.EXACTLY_ONCE);
+
+    private final SimCluster cluster;
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final List<Actor> actors = new ArrayList<>();
+    private final List<Actor> publishers = new ArrayList<>();
+    private final int maxPayload;
+    private boolean isActive;
+    private int messages;
+
+    private final class Actor {
+        final SimClient client;
+
+        /** How long it waits for a silent broker. */
+        final int patienceMillis = dice.oneIn(3) ? 20_000 : dice.between(200, 5000);
+
+        long heardMillis;
+        long offlineUntil;
+
+        Actor(SimClient client) {
+            this.client = client;
+        }
+
+        void tick(long now) {
+            heardMillis = client.isBrokerSilent() ? heardMillis : now;
+            boolean isLate = client.hasSocket()
+                    && !client.isConnected()
+                    && now - client.visits().get(client.visits().size() - 1).startMillis() > CONNECT_TIMEOUT_MILLIS;
+            if (isLate || now - heardMillis > patienceMillis) {
+                client.close();
+            }
+            if (!client.hasSocket() && (now >= offlineUntil || !isActive)) {
+                connect();
+            }
+        }
+
+        void connect() {
+            heardMillis = scheduler.millis();
+            client.connect(dice.pick(cluster.nodes()));
+        }
+
+        void move() {
+            switch (dice.below(4)) {
+                case 0 -> client.disconnect();
+                case 1 -> client.close();
+                default -> client.drop(dice.oneIn(2));
+            }
+            if (dice.oneIn(4)) {
+                offlineUntil = scheduler.millis() + dice.between(100, 15_000);
+            } else {
+                connect();
+            }
+        }
+    }
+
+    Workload(SimCluster cluster, Dice dice) {
+        this.cluster = cluster;
+        this.scheduler = cluster.scheduler();
+        this.dice = dice;
+        this.maxPayload = dice.pick(List.of(0, 0, 1500, 6000));
+        for (int i = dice.between(2, 4); i > 0; i--) {
+            SimClient subscriber = add("sub" + i, false);
+            subscriber.subscribe(dice.oneIn(4) ? "t/0" : "t/#", dice.pick(RELIABLE));
+            subscriber.subscribe("will/#", dice.pick(RELIABLE));
+        }
+        for (int i = dice.between(0, 2); i > 0; i--) {
+            add("clean" + i, true).subscribe("t/#", QoS.EXACTLY_ONCE);
+        }
+        for (int i = dice.oneIn(2) ? 0 : dice.between(2, 3); i > 0; i--) {
+            add("member" + i, false).subscribe("$share/g/t/#", QoS.EXACTLY_ONCE);
+        }
+        for (int i = dice.between(2, 4); i > 0; i--) {
+            SimClient publisher = add("pub" + i, i > 1 && dice.oneIn(4));
+            publishers.add(actors.get(actors.size() - 1));
+            if (dice.oneIn(2)) {
+                publisher.withWill(dice.pick(RELIABLE));
+            }
+        }
+    }
+
+    private SimClient add(String id, boolean isClean) {
+        SimClient client = new SimClient(cluster, id, isClean);
+        actors.add(new Actor(client));
+        return client;
+    }
+
+    List<SimClient> clients() {
+        return actors.stream().map(actor -> actor.client).toList();
+    }
+
+    /** Connects all clients; returns when each is subscribed. */
+    void connect() {
+        tick();
+        cluster.await("all clients are subscribed", () -> actors.stream().allMatch(actor -> actor.client.isQuiet()));
+    }
+
+    private void tick() {
+        actors.forEach(actor -> actor.tick(scheduler.millis()));
+        if (isActive && dice.oneIn(4)) {
+            burst();
+        }
+        if (isActive && dice.oneIn(8)) {
+            move();
+        }
+        scheduler.afterMillis(TICK_MILLIS, this::tick);
+    }
+
+    /** While it is not active, clients only reconnect and finish what they have begun. */
+    void setActive(boolean active) {
+        isActive = active;
+    }
+
+    /** Publishes and moves clients within the next milliseconds: races need traffic at the moment of a fault. */
+    void stir(int withinMillis) {
+        for (int i = dice.between(1, 4); i > 0; i--) {
+            scheduler.after(1000L * dice.below(1000 * withinMillis), dice.oneIn(3) ? this::move : this::burst);
+        }
+    }
+
+    private void burst() {
+        SimClient publisher = dice.pick(publishers).client;
+        for (int i = dice.between(1, 8); i > 0 && isActive && messages < MAX_MESSAGES; i--) {
+            QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
+            String text = publisher.id() + " q" + qos.value() + " " + ++messages;
+            boolean retain = dice.oneIn(10);
+            publisher.publish(new SimClient.Published(
+                    (retain ? "retained/" : "t/") + dice.below(2), text, qos, retain, dice.below(maxPayload + 1)));
+        }
+    }
+
+    private void move() {
+        Actor actor = dice.pick(actors);
+        // some return at once, before the first move is complete
+        for (int i = dice.oneIn(4) ? 3 : 1; i > 0; i--) {
+            scheduler.after((i - 1) * 1000L * dice.below(20_000), () -> {
+                if (isActive) {
+                    actor.move();
+                }
+            });
+        }
+    }
+}

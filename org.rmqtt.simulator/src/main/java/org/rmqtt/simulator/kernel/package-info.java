@@ -1,0 +1,2 @@
+/** Simulated time, threads and processes. */
+package org.rmqtt.simulator.kernel;

@@ -1,0 +1,171 @@
+package org.rmqtt.simulator.world;
+
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.LongStream;
+import org.rmqtt.core.cluster.ClusterSettings;
+import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.logging.SimLogging;
+import org.slf4j.event.Level;
+
+/** Real brokers on one thread, with everything around them simulated. */
+public final class SimCluster {
+    private final Scheduler scheduler;
+    private final Settings settings;
+    private final SimNetwork network;
+    private final SimLog log;
+    private final List<SimNode> nodes;
+    private final Map<String, Integer> reached = new TreeMap<>();
+    private Consumer<String> narrator;
+    private long connections;
+
+    /**
+     * How the nodes are configured.
+     *
+     * @param nodes how many; one node runs without a cluster
+     * @param memoryBytes the memory for messages on each node
+     * @param journalBytes the quota of each journal
+     */
+    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes) {
+        /** The defaults of the product. */
+        public static Settings of(int nodes) {
+            return new Settings(nodes, ClusterSettings.DEFAULT.nodeDownTimeout(), 64 << 20, 256 << 20);
+        }
+
+        boolean isStandalone() {
+            return nodes == 1;
+        }
+
+        ClusterSettings cluster() {
+            ClusterSettings usual = ClusterSettings.DEFAULT;
+            return new ClusterSettings(
+                    downTimeout,
+                    usual.closeOnIsolation(),
+                    usual.subscribeAckAll(),
+                    usual.subscribeAckLimit(),
+                    usual.handoverLimit(),
+                    new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()));
+        }
+    }
+
+    /** Machines on which nothing runs yet. The log lines of the calling thread go to this cluster from now on. */
+    public SimCluster(long seed, Settings settings) {
+        this.scheduler = new Scheduler(seed);
+        this.settings = settings;
+        List<Long> ids = LongStream.rangeClosed(1, settings.nodes()).boxed().toList();
+        this.network = new SimNetwork(scheduler, ids);
+        this.log = new SimLog(scheduler, network, ids);
+        this.nodes = ids.stream().map(id -> new SimNode(this, id)).toList();
+        SimLogging.use(this::onLogLine);
+    }
+
+    private void onLogLine(Level level, String template, Supplier<String> text, Throwable cause) {
+        if (level != Level.DEBUG && !template.startsWith("client")) {
+            reached.merge(template, 1, Integer::sum);
+        }
+        if (narrator != null) {
+            note(level + " " + text.get());
+        }
+        boolean isEnvironment = template.contains("tried again every second")
+                || template.contains("kept last is lost")
+                || template.contains("cannot be tidied up")
+                || template.contains("gracefully timed out");
+        if (level == Level.ERROR && (cause != null || !isEnvironment)) {
+            scheduler.fail(new AssertionError(scheduler.currentThread() + " logged an error: " + text.get(), cause));
+        }
+    }
+
+    /** Sends a line for each fault, log line, command and packet to a reader. */
+    public void narrateTo(Consumer<String> reader) {
+        narrator = reader;
+        log.onCommit(command -> note("commit " + log.state().applied() + " " + command));
+    }
+
+    /** Whether anybody reads {@link #note notes}. */
+    public boolean isNarrated() {
+        return narrator != null;
+    }
+
+    /** Tells the reader, if there is one, what is happening. */
+    public void note(String line) {
+        if (narrator != null) {
+            narrator.accept("%10.3f %s %s".formatted(scheduler.now() / 1e6, scheduler.currentThread(), line));
+        }
+    }
+
+    /** How often each log line has been written, by its template: these mark the rare paths. */
+    public Map<String, Integer> reached() {
+        return reached;
+    }
+
+    /** Starts all nodes, and runs until each accepts clients. */
+    public SimCluster start() {
+        nodes.forEach(SimNode::start);
+        await("all nodes are ready", () -> nodes.stream().allMatch(SimNode::isReady));
+        return this;
+    }
+
+    /** Runs until a condition holds; fails if that takes more than two simulated minutes. */
+    public void await(String what, BooleanSupplier condition) {
+        if (!scheduler.runUntil(condition, 120_000)) {
+            throw new AssertionError("never happened: " + what);
+        }
+    }
+
+    /** Time and the order of events. */
+    public Scheduler scheduler() {
+        return scheduler;
+    }
+
+    /** How the nodes are configured. */
+    public Settings settings() {
+        return settings;
+    }
+
+    /** The network between the nodes. */
+    public SimNetwork network() {
+        return network;
+    }
+
+    /** The command log. */
+    public SimLog log() {
+        return log;
+    }
+
+    /** All nodes. */
+    public List<SimNode> nodes() {
+        return nodes;
+    }
+
+    /** A node; ids begin with 1. */
+    public SimNode node(long id) {
+        return nodes.get((int) id - 1);
+    }
+
+    /** Cuts some nodes off from all others in both directions; returns what heals that. */
+    public Runnable partition(Collection<Long> side) {
+        acrossPartition(side, network::cut);
+        return () -> acrossPartition(side, network::heal);
+    }
+
+    private void acrossPartition(Collection<Long> side, BiConsumer<Long, Long> action) {
+        for (long inside : side) {
+            nodes.stream().map(SimNode::id).filter(id -> !side.contains(id)).forEach(outside -> {
+                action.accept(inside, outside);
+                action.accept(outside, inside);
+            });
+        }
+    }
+
+    long nextConnectionId() {
+        return ++connections;
+    }
+}

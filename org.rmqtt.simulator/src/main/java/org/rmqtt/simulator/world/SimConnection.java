@@ -1,0 +1,211 @@
+package org.rmqtt.simulator.world;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import org.rmqtt.api.connection.Connection;
+import org.rmqtt.api.connection.ConnectionGate;
+import org.rmqtt.api.connection.ConnectionHandler;
+import org.rmqtt.api.connection.ConnectionInfo;
+import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.connection.Negotiated;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.Publish;
+import org.rmqtt.simulator.kernel.SimLoop;
+import org.rmqtt.simulator.kernel.SimProcess;
+
+/** A client's connection, as the core sees it. It carries packets, not bytes. */
+final class SimConnection implements Connection {
+    /** Queues have room for everything that a run publishes, and nothing expires. */
+    private static final ConnectionInfo INFO = new ConnectionInfo(
+            "tcp.simulated",
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
+            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+            null,
+            new ConnectionPolicy(
+                    new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
+                    ConnectionPolicy.DEFAULT.keepAlive(),
+                    new ConnectionPolicy.Delivery(16, 20_000, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
+                    ConnectionPolicy.DEFAULT.limits(),
+                    new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ZERO)));
+
+    private final SimClient client;
+    private final SimProcess process;
+    private final long id;
+    private final Pipe toBroker;
+    private final Pipe toClient;
+
+    /** Packets that have arrived; an empty one is the end of the stream. */
+    private final Queue<Optional<MqttPacket>> unread = new ArrayDeque<>();
+
+    private SimLoop loop;
+    private ConnectionHandler handler;
+    private boolean isPaused;
+    private boolean isMoving;
+    private boolean isClosed;
+
+    SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
+        this.client = client;
+        this.process = process;
+        this.loop = loop;
+        this.id = cluster.nextConnectionId();
+        this.toBroker = new Pipe(cluster.scheduler(), client::latency, () -> true);
+        this.toClient = new Pipe(cluster.scheduler(), client::latency, () -> true);
+    }
+
+    void open(ConnectionGate gate) {
+        loop.input(() -> handler = gate.open(this));
+    }
+
+    SimProcess process() {
+        return process;
+    }
+
+    // ---- the client's side
+
+    void write(MqttPacket packet) {
+        arrive(Optional.of(packet));
+    }
+
+    /** The client closes its socket; what it has written arrives first. */
+    void shutDown() {
+        arrive(Optional.empty());
+    }
+
+    /** The path breaks: what is in flight is lost in both directions. {@code isNoticed} if the broker gets a reset. */
+    void breakPath(boolean isNoticed) {
+        toBroker.close();
+        toClient.close();
+        if (isNoticed) {
+            unread.add(Optional.empty());
+            loop.input(this::read);
+        }
+    }
+
+    private void arrive(Optional<MqttPacket> packet) {
+        toBroker.send(() -> {
+            unread.add(packet);
+            loop.input(this::read);
+        });
+    }
+
+    private void read() {
+        while (loop.isInside() && !isPaused && !isMoving && !isClosed && !unread.isEmpty()) {
+            Optional<MqttPacket> next = unread.remove();
+            if (next.isPresent()) {
+                handler.onPacket(next.get());
+            } else {
+                isClosed = true;
+                handler.onClosed(null);
+            }
+        }
+    }
+
+    void brokerDied(boolean isNoticed) {
+        if (isNoticed) {
+            toClient.send(() -> client.onClosed(this));
+        } else {
+            toClient.close();
+        }
+    }
+
+    // ---- the broker's side
+
+    @Override
+    public long id() {
+        return id;
+    }
+
+    @Override
+    public ConnectionInfo info() {
+        return INFO;
+    }
+
+    @Override
+    public SessionLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public void negotiated(Negotiated parameters) {
+        // nothing is encoded here
+    }
+
+    @Override
+    public void send(MqttPacket packet) {
+        assert loop.isInside();
+        if (!isClosed) {
+            toClient.send(() -> client.onPacket(this, packet));
+        }
+    }
+
+    @Override
+    public boolean publish(
+            Message message,
+            SharedFrames shared,
+            QoS qos,
+            boolean retain,
+            boolean dup,
+            int packetId,
+            int[] subscriptionIds) {
+        send(new Publish(message.topic(), message.payload(), qos, retain, dup, packetId, MessageProperties.NONE));
+        return true;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return true;
+    }
+
+    @Override
+    public long pendingBytes() {
+        return 0;
+    }
+
+    @Override
+    public void pauseReading() {
+        isPaused = true;
+    }
+
+    @Override
+    public void resumeReading() {
+        isPaused = false;
+        loop.execute(this::read);
+    }
+
+    @Override
+    public long lastReadNanos() {
+        return process.nanoTime();
+    }
+
+    @Override
+    public void close(MqttPacket last) {
+        if (!isClosed) {
+            Optional.ofNullable(last).ifPresent(this::send);
+            isClosed = true;
+            toClient.send(() -> client.onClosed(this));
+            loop.execute(() -> handler.onClosed(null));
+        }
+    }
+
+    @Override
+    public void moveTo(SessionLoop target, Runnable then) {
+        isMoving = true;
+        loop.execute(() -> {
+            loop = (SimLoop) target;
+            target.execute(() -> {
+                isMoving = false;
+                then.run();
+                loop.execute(this::read);
+            });
+        });
+    }
+}

@@ -1,0 +1,230 @@
+package org.rmqtt.simulator.world;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.session.storage.disk.Folder;
+import org.rmqtt.session.storage.disk.StoredFile;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimProcess;
+
+/**
+ * The disk of a node; it outlives the node's processes. An fsync takes time, and a power loss leaves any part of what was not synced
+ * by then. File names are durable at once: the journal's own tests cover those.
+ */
+public final class SimDisk {
+    private static final long CAPACITY = 1L << 30;
+
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final Map<String, SimFile> files = new TreeMap<>();
+    private final int syncMicros;
+    private int slowMillis;
+    private boolean isFull;
+
+    /** A write, or a truncation if there are no bytes. */
+    private static final class Change {
+        final int position;
+        final byte[] bytes;
+        long durableAt = Long.MAX_VALUE;
+
+        Change(int position, byte[] bytes) {
+            this.position = position;
+            this.bytes = bytes;
+        }
+    }
+
+    private static final class Bytes {
+        byte[] array = {};
+        int size;
+
+        void apply(Change change) {
+            int end = change.position + (change.bytes == null ? 0 : change.bytes.length);
+            if (end > array.length) {
+                array = Arrays.copyOf(array, 2 * end);
+            }
+            if (change.bytes != null) {
+                System.arraycopy(change.bytes, 0, array, change.position, change.bytes.length);
+            } else if (end < size) {
+                Arrays.fill(array, end, size, (byte) 0);
+            }
+            size = change.bytes == null ? end : Math.max(size, end);
+        }
+    }
+
+    /** An empty disk. */
+    public SimDisk(Scheduler scheduler) {
+        this.scheduler = scheduler;
+        this.dice = scheduler.dice().split();
+        this.syncMicros = dice.between(100, 4000);
+    }
+
+    /** Each fsync takes up to so much longer; 0 ends that. */
+    public void setSlow(int millis) {
+        slowMillis = millis;
+    }
+
+    /** Whether writes fail for lack of space. */
+    public void setFull(boolean full) {
+        isFull = full;
+    }
+
+    /** Removes all files. */
+    public void wipe() {
+        files.clear();
+    }
+
+    /** How many bytes all files have. */
+    public long size() {
+        return files.values().stream().mapToLong(SimFile::size).sum();
+    }
+
+    /** The power goes: of each change that is not durable, all, none or a part remains. */
+    public void losePower() {
+        for (SimFile file : files.values()) {
+            file.settle(scheduler.now());
+            for (Change change : file.unsynced) {
+                if (dice.oneIn(3)) {
+                    file.durable.apply(change);
+                } else if (change.bytes != null && dice.oneIn(3)) {
+                    byte[] torn = Arrays.copyOf(change.bytes, dice.below(change.bytes.length + 1));
+                    file.durable.apply(new Change(change.position, torn));
+                }
+            }
+            file.unsynced.clear();
+            file.cached.array = file.durable.array.clone();
+            file.cached.size = file.durable.size;
+        }
+    }
+
+    /** The real journal on this disk, with its threads in a process. */
+    public DiskJournal openJournal(SimProcess process, long quotaBytes) {
+        return new DiskJournal(
+                Directory::new,
+                process.maxHeapBytes() / 16,
+                quotaBytes,
+                name -> name.equals("rmqtt-journal") ? process.newBlockingThread(name) : process.newThread(name));
+    }
+
+    private final class SimFile implements StoredFile {
+        final Bytes cached = new Bytes();
+        final Bytes durable = new Bytes();
+        final Deque<Change> unsynced = new ArrayDeque<>();
+
+        void settle(long time) {
+            while (!unsynced.isEmpty() && unsynced.peek().durableAt <= time) {
+                durable.apply(unsynced.remove());
+            }
+        }
+
+        private void change(Change change) {
+            cached.apply(change);
+            unsynced.add(change);
+        }
+
+        @Override
+        public void write(ByteBuffer source, long position) throws IOException {
+            if (isFull) {
+                throw new IOException("No space left on device");
+            }
+            byte[] bytes = new byte[source.remaining()];
+            source.get(bytes);
+            change(new Change((int) position, bytes));
+        }
+
+        @Override
+        public void read(ByteBuffer target, long position) {
+            int from = (int) Math.min(position, cached.size);
+            target.put(cached.array, from, Math.min(target.remaining(), cached.size - from));
+        }
+
+        @Override
+        public long size() {
+            return cached.size;
+        }
+
+        @Override
+        public void truncate(long size) {
+            change(new Change((int) size, null));
+        }
+
+        @Override
+        public void force() {
+            long nanos =
+                    1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
+            long done = scheduler.block(nanos);
+            unsynced.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
+            if (done < 0) {
+                // this thread has seen the writes whose fsync is still running, and builds on them
+                files.values().forEach(file -> file.settle(Long.MAX_VALUE - 1));
+            }
+            settle(scheduler.now());
+        }
+
+        @Override
+        public void close() {
+            // a file has no handle here
+        }
+    }
+
+    private final class Directory implements Folder {
+        @Override
+        public List<String> names() {
+            return List.copyOf(files.keySet());
+        }
+
+        @Override
+        public StoredFile open(String name) {
+            return files.get(name);
+        }
+
+        @Override
+        public StoredFile create(String name) {
+            files.put(name, new SimFile());
+            return files.get(name);
+        }
+
+        @Override
+        public void rename(String from, String to) {
+            files.put(to, files.remove(from));
+        }
+
+        @Override
+        public void delete(String name) {
+            files.values().forEach(file -> file.settle(Long.MAX_VALUE - 1));
+            files.remove(name);
+        }
+
+        @Override
+        public void force() {
+            // names are durable at once
+        }
+
+        @Override
+        public long free() {
+            return CAPACITY - size();
+        }
+
+        @Override
+        public long total() {
+            return CAPACITY;
+        }
+
+        @Override
+        public String where(String name) {
+            return "simulated/" + name;
+        }
+
+        @Override
+        public void close() {
+            // there is no lock to release
+        }
+    }
+}

@@ -1,0 +1,406 @@
+package org.rmqtt.simulator.world;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.api.cluster.CommandLog.Failure;
+import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.CommandCodec;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.simulator.kernel.SimProcess;
+
+/**
+ * Stands for Raft: one committed sequence of entries, a leader that needs a majority, elections, followers that lag or install a
+ * snapshot, and submits whose outcome is unknown. It stores nothing on the nodes' disks.
+ */
+public final class SimLog {
+    private static final long TICK_MILLIS = 100;
+    private static final long LEASE_MILLIS = 1500;
+    private static final long REPLY_MILLIS = 3000;
+    private static final long SUBMIT_MILLIS = 10_000;
+    private static final int SNAPSHOT_LAG = 10;
+
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final SimNetwork network;
+    private final List<Long> voters;
+    private final List<Batch> committed = new ArrayList<>();
+
+    /** Entries that the leader has appended; the next leader commits some of them. */
+    private final List<Batch> uncommitted = new ArrayList<>();
+
+    private final Map<Long, Server> servers = new TreeMap<>();
+
+    /** Applies everything at once; snapshots come from here. */
+    private final StateReplica reference;
+
+    private final List<Consumer<Command>> listeners = new ArrayList<>();
+    private Server leader;
+    private long term;
+
+    private record Submit(byte[] command, Consumer<Failure> onFailure, long millis) {}
+
+    private static final class Batch {
+        final List<Submit> submits;
+        long takenMillis;
+        int index = Integer.MAX_VALUE;
+
+        Batch(List<Submit> submits) {
+            this.submits = submits;
+        }
+    }
+
+    SimLog(Scheduler scheduler, SimNetwork network, List<Long> voters) {
+        this.scheduler = scheduler;
+        this.dice = scheduler.dice().split();
+        this.network = network;
+        this.voters = voters;
+        this.reference = new StateReplica(new SimProcess(scheduler, "log", 0));
+        tick();
+    }
+
+    /** Tells a listener of each command when it is committed, before any node has applied it. */
+    public void onCommit(Consumer<Command> listener) {
+        listeners.add(listener);
+    }
+
+    /** The state after all committed commands. */
+    public StateReplica state() {
+        return reference;
+    }
+
+    /** The node that leads, or 0. */
+    public long leader() {
+        return leader == null ? 0 : leader.id;
+    }
+
+    /**
+     * Starts the log server of a node.
+     *
+     * @param applied how many entries its state machine has applied
+     * @param caughtUp runs when the server has applied everything
+     */
+    Server start(long id, SimProcess process, StateMachine machine, int applied, Consumer<CommandLog> caughtUp) {
+        Server server = new Server(id, process, machine, applied);
+        servers.put(id, server);
+        server.barrier().thenRun(() -> caughtUp.accept(server));
+        return server;
+    }
+
+    private boolean talk(Server one, Server other) {
+        return one.isUp() && other.isUp() && network.isOpenBothWays(one.id, other.id);
+    }
+
+    private boolean isMajority(Predicate<Server> which) {
+        return servers.values().stream().filter(which).count() * 2 > voters.size();
+    }
+
+    private boolean hasQuorum() {
+        return leader != null && isMajority(server -> talk(leader, server));
+    }
+
+    private void tick() {
+        long now = scheduler.millis();
+        if (leader != null) {
+            commit();
+            servers.values().stream().filter(server -> talk(leader, server)).forEach(Server::hearLeader);
+        }
+        for (Server server : List.copyOf(servers.values())) {
+            if (server.isUp()) {
+                server.tick(now);
+            }
+        }
+        scheduler.afterMillis(TICK_MILLIS, this::tick);
+    }
+
+    private void elect(Server winner) {
+        term++;
+        leader = winner;
+        winner.leadsSince = scheduler.millis();
+        voters.forEach(id -> winner.heardFrom.put(id, scheduler.millis()));
+        uncommitted
+                .subList(dice.below(uncommitted.size() + 1), uncommitted.size())
+                .clear();
+        commit();
+        servers.values().stream().filter(server -> talk(winner, server)).forEach(Server::hearLeader);
+    }
+
+    private void commit() {
+        if (uncommitted.isEmpty() || !hasQuorum()) {
+            return;
+        }
+        List<Batch> batches = List.copyOf(uncommitted);
+        uncommitted.clear();
+        for (Batch batch : batches) {
+            batch.index = committed.size();
+            committed.add(batch);
+            apply(batch, reference);
+            batch.submits.forEach(submit -> tellListeners(submit.command()));
+        }
+        int size = committed.size();
+        Server sender = leader;
+        for (Server server : servers.values()) {
+            scheduler.after(server == sender ? 0 : network.latency(), () -> {
+                if (talk(sender, server)) {
+                    server.learn(size);
+                }
+            });
+        }
+    }
+
+    private void tellListeners(byte[] bytes) {
+        try {
+            Command command = CommandCodec.decode(bytes).command();
+            listeners.forEach(listener -> listener.accept(command));
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("a node has submitted a command that cannot be decoded", e);
+        }
+    }
+
+    private static void apply(Batch batch, StateMachine machine) {
+        batch.submits.forEach(submit -> machine.apply(submit.command(), batch.takenMillis));
+        machine.entryApplied();
+    }
+
+    /** The log server in one process. */
+    final class Server implements CommandLog {
+        private final long id;
+        private final SimProcess process;
+        private final StateMachine machine;
+        private final SimExecutor applier;
+        private final Deque<Submit> outbox = new ArrayDeque<>();
+        private final List<CompletableFuture<Void>> barriers = new ArrayList<>();
+        private final Map<Long, Long> heardFrom = new TreeMap<>();
+        private final CompletableFuture<Void> inUse = new CompletableFuture<>();
+        private Server knownLeader;
+        private long heardLeaderMillis;
+        private long electionMillis = dice.between(500, 2000);
+        private long leadsSince = -1;
+
+        /** How many entries the applier has been given, and how many it has applied. */
+        private int known;
+
+        private int applied;
+        private Batch inFlight;
+        private long sentMillis;
+        private boolean isStopped;
+
+        Server(long id, SimProcess process, StateMachine machine, int applied) {
+            this.id = id;
+            this.process = process;
+            this.machine = machine;
+            this.applier = process.newThread("applier");
+            this.known = applied;
+            this.applied = applied;
+            this.heardLeaderMillis = scheduler.millis() - electionMillis / 2;
+        }
+
+        private boolean isUp() {
+            return !isStopped && process.isRunning();
+        }
+
+        SimExecutor applier() {
+            return applier;
+        }
+
+        CompletableFuture<Void> whenInUse() {
+            return inUse;
+        }
+
+        /** Stops the server; returns how many entries have been applied. */
+        int stop() {
+            isStopped = true;
+            servers.remove(id, this);
+            if (process.isAlive()) {
+                giveUp();
+                while (!outbox.isEmpty()) {
+                    fail(outbox.remove(), Failure.UNAVAILABLE);
+                }
+            }
+            return applied;
+        }
+
+        private void fail(Submit submit, Failure failure) {
+            applier.execute(() -> submit.onFailure().accept(failure));
+        }
+
+        private void giveUp() {
+            if (inFlight != null) {
+                inFlight.submits.forEach(submit -> fail(submit, Failure.UNKNOWN));
+                inFlight = null;
+            }
+        }
+
+        private void hearLeader() {
+            knownLeader = leader;
+            heardLeaderMillis = scheduler.millis();
+            leadsSince = this == leader ? leadsSince : -1;
+            leader.heardFrom.put(id, scheduler.millis());
+            learn(committed.size());
+            if (hasQuorum()) {
+                barriers.forEach(barrier -> applier.execute(() -> barrier.complete(null)));
+                barriers.clear();
+            }
+        }
+
+        private boolean missesLeader(long now) {
+            return leadsSince < 0 && now - heardLeaderMillis > electionMillis;
+        }
+
+        private void tick(long now) {
+            if (leadsSince >= 0
+                    && !isMajority(other -> other == this || now - heardFrom.get(other.id) <= LEASE_MILLIS)) {
+                leadsSince = -1;
+                knownLeader = null;
+                leader = leader == this ? null : leader;
+            }
+            if (missesLeader(now)) {
+                knownLeader = null;
+                if (isMajority(other -> talk(this, other) && other.missesLeader(now))) {
+                    elect(this);
+                }
+            }
+            if (inFlight != null && now - sentMillis > REPLY_MILLIS) {
+                giveUp();
+            }
+            while (!outbox.isEmpty() && now - outbox.peek().millis() > SUBMIT_MILLIS) {
+                fail(outbox.remove(), Failure.UNAVAILABLE);
+            }
+            send();
+        }
+
+        private void send() {
+            Server target = knownLeader;
+            if (inFlight != null || outbox.isEmpty() || target == null || target.isStopped || isStopped) {
+                return;
+            }
+            Batch batch = new Batch(List.copyOf(outbox));
+            outbox.clear();
+            inFlight = batch;
+            sentMillis = scheduler.millis();
+            scheduler.after(network.latency(), () -> {
+                if (target == leader && network.isOpen(id, target.id) && target.isUp()) {
+                    batch.takenMillis = target.process.currentTimeMillis();
+                    uncommitted.add(batch);
+                    scheduler.after(2 * network.latency() + Scheduler.MILLIS, SimLog.this::commit);
+                }
+            });
+        }
+
+        private void learn(int size) {
+            if (size - known > SNAPSHOT_LAG && size == committed.size() && dice.oneIn(2)) {
+                installSnapshot(size);
+            }
+            for (; known < size; known++) {
+                Batch batch = committed.get(known);
+                applier.execute(() -> {
+                    if (!isStopped) {
+                        applied++;
+                        apply(batch, machine);
+                    }
+                });
+            }
+            if (inFlight != null && inFlight.index < known) {
+                inFlight = null;
+                send();
+            }
+        }
+
+        private void installSnapshot(int size) {
+            ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
+            try (StateMachine.Image image = reference.capture()) {
+                image.writeTo(snapshot);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            known = size;
+            applier.execute(() -> {
+                try {
+                    if (!isStopped) {
+                        applied = size;
+                        machine.restore(new ByteArrayInputStream(snapshot.toByteArray()));
+                    }
+                } catch (IOException e) {
+                    throw new UncheckedIOException(e);
+                }
+            });
+        }
+
+        @Override
+        public void submit(byte[] command, Consumer<Failure> onFailure) {
+            Submit submit = new Submit(command, onFailure, scheduler.millis());
+            if (isStopped) {
+                fail(submit, Failure.UNAVAILABLE);
+            } else {
+                outbox.add(submit);
+                send();
+            }
+        }
+
+        @Override
+        public CompletionStage<Void> barrier() {
+            barriers.add(new CompletableFuture<>());
+            return barriers.get(barriers.size() - 1);
+        }
+
+        @Override
+        public LogStatus status() {
+            long now = scheduler.millis();
+            Map<Long, Long> silent = new HashMap<>();
+            if (leadsSince >= 0) {
+                heardFrom.forEach((node, millis) -> silent.put(node, now - millis));
+                silent.remove(id);
+            }
+            return new LogStatus(
+                    "simulated",
+                    leadsSince >= 0 ? "leader" : "follower",
+                    "",
+                    knownLeader == null ? 0 : knownLeader.id,
+                    term,
+                    leadsSince < 0 ? -1 : now - leadsSince,
+                    List.of(),
+                    silent,
+                    Map.of());
+        }
+
+        @Override
+        public void inUse() {
+            inUse.complete(null);
+        }
+
+        @Override
+        public CompletionStage<Void> stepDown() {
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            scheduler.after(4 * network.latency(), () -> {
+                List<Server> others = servers.values().stream()
+                        .filter(other -> other != this && talk(this, other) && isMajority(voter -> talk(other, voter)))
+                        .toList();
+                if (leader == this && !others.isEmpty()) {
+                    commit();
+                    elect(dice.pick(others));
+                }
+                applier.execute(() -> done.complete(null));
+            });
+            return done;
+        }
+    }
+}

@@ -1,0 +1,288 @@
+package org.rmqtt.simulator.world;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.rmqtt.api.cluster.PeerListener;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimLoop;
+import org.rmqtt.simulator.kernel.SimProcess;
+
+/** The network between the nodes: which paths are cut, and the connections that carry the lanes. */
+public final class SimNetwork {
+    private static final long TICK_MILLIS = 100;
+    private static final int MAX_NODES = 8;
+
+    private final Scheduler scheduler;
+    private final Dice dice;
+    private final int latencyMicros;
+
+    /** How many faults cut the path from one node to another. */
+    private final int[][] cuts = new int[MAX_NODES][MAX_NODES];
+
+    private final Map<Long, Port> ports = new TreeMap<>();
+    private final List<Long> nodeIds;
+
+    SimNetwork(Scheduler scheduler, List<Long> nodeIds) {
+        this.scheduler = scheduler;
+        this.nodeIds = nodeIds;
+        this.dice = scheduler.dice().split();
+        this.latencyMicros = dice.oneIn(4) ? dice.between(1000, 10_000) : dice.between(50, 500);
+        tick();
+    }
+
+    /** How long a packet takes, in nanoseconds. */
+    long latency() {
+        return 1000L * dice.between(latencyMicros / 4, dice.oneIn(40) ? 20 * latencyMicros : latencyMicros);
+    }
+
+    /** Silently drops packets from one node to another, until as many calls of {@link #heal}. */
+    public void cut(long from, long to) {
+        cuts[(int) from][(int) to]++;
+    }
+
+    /** Undoes one {@link #cut}. */
+    public void heal(long from, long to) {
+        cuts[(int) from][(int) to]--;
+    }
+
+    /** Resets the connections between two nodes. */
+    public void reset(long one, long other) {
+        Optional.ofNullable(ports.get(one)).ifPresent(port -> port.link(other).lose());
+        Optional.ofNullable(ports.get(other)).ifPresent(port -> port.link(one).lose());
+    }
+
+    boolean isOpen(long from, long to) {
+        return cuts[(int) from][(int) to] == 0;
+    }
+
+    boolean isOpenBothWays(long one, long other) {
+        return isOpen(one, other) && isOpen(other, one);
+    }
+
+    Port open(long nodeId, SimProcess process) {
+        Port port = new Port(nodeId, process);
+        ports.put(nodeId, port);
+        return port;
+    }
+
+    private void tick() {
+        ports.values().forEach(port -> port.links.values().forEach(Link::tick));
+        scheduler.afterMillis(TICK_MILLIS, this::tick);
+    }
+
+    /** The node port of one process. */
+    final class Port implements PeerNetwork {
+        private final long id;
+        private final SimProcess process;
+        private final Map<Long, Link> links = new TreeMap<>();
+        private PeerListener listener;
+        private boolean isClosed;
+
+        Port(long id, SimProcess process) {
+            this.id = id;
+            this.process = process;
+        }
+
+        private Link link(long to) {
+            return links.computeIfAbsent(to, node -> new Link(this, node));
+        }
+
+        /** {@code isNoticed} if the operating system is still there to reset the connections. */
+        void close(boolean isNoticed) {
+            isClosed = true;
+            ports.remove(id, this);
+            for (Port other : ports.values()) {
+                Link link = other.link(id);
+                if (isNoticed && isOpen(id, other.id)) {
+                    // what was sent before arrives first
+                    scheduler.after(latency() + 25_000L * latencyMicros, () -> {
+                        if (link.peer == this) {
+                            link.lose();
+                        }
+                    });
+                }
+            }
+            if (!isNoticed) {
+                links.values().forEach(Link::closePipes);
+            }
+        }
+
+        @Override
+        public void listen(PeerListener newListener) {
+            listener = newListener;
+            peers().forEach(this::link);
+        }
+
+        @Override
+        public Collection<Long> peers() {
+            return nodeIds.stream().filter(node -> node != id).toList();
+        }
+
+        @Override
+        public boolean send(long nodeId, int lane, byte[] frame) {
+            return !isClosed && link(nodeId).send(lane, frame);
+        }
+
+        @Override
+        public boolean reply(long nodeId, int lane, byte[] frame) {
+            Port other = ports.get(nodeId);
+            return !isClosed && other != null && other.link(id).reply(this, lane, frame);
+        }
+
+        @Override
+        public void reconnect(long nodeId) {
+            link(nodeId).lose();
+        }
+
+        @Override
+        public CompletionStage<byte[]> ask(long nodeId, String subject, byte[] question) {
+            return CompletableFuture.failedFuture(
+                    new UnsupportedOperationException("the core asks nothing in a Raft cluster"));
+        }
+
+        @Override
+        public void answerLater(String subject, Function<Question, CompletionStage<byte[]>> answerer) {
+            throw new UnsupportedOperationException("the core answers nothing in a Raft cluster");
+        }
+    }
+
+    private record Lane(Pipe frames, Pipe replies) {}
+
+    /** The connection from one port to another node. */
+    private final class Link {
+        private final Port own;
+        private final long to;
+        private final Set<Integer> wanted = new TreeSet<>(List.of(PeerHub.HEARTBEAT_LANE));
+        private final Map<Integer, Lane> lanes = new TreeMap<>();
+        private final int keepAliveMillis = dice.between(2000, 12_000);
+        private final SimLoop ownLoop;
+        private SimLoop peerLoop;
+
+        /** Null while there is no connection. */
+        private Port peer;
+
+        private long heardMillis;
+        private long retryMillis;
+
+        Link(Port own, long to) {
+            this.own = own;
+            this.to = to;
+            this.ownLoop = anyLoop(own);
+        }
+
+        private SimLoop anyLoop(Port port) {
+            return port.process.loop(dice.below(port.process.all().size()));
+        }
+
+        private boolean answers(Port port) {
+            return port != null && !port.isClosed && port.process.isRunning() && isOpenBothWays(own.id, to);
+        }
+
+        void tick() {
+            if (peer != null) {
+                lanes.values().forEach(open -> {
+                    open.frames().retransmit();
+                    open.replies().retransmit();
+                });
+                heardMillis = answers(peer) ? scheduler.millis() : heardMillis;
+                boolean isReplaced = peer.isClosed && answers(ports.get(to));
+                if (isReplaced || scheduler.millis() - heardMillis > keepAliveMillis) {
+                    lose();
+                }
+            } else if (own.process.isRunning() && scheduler.millis() >= retryMillis) {
+                connect();
+            }
+            if (peer != null && lanes.size() < wanted.size()) {
+                wanted.forEach(this::openSoon);
+            }
+        }
+
+        private void connect() {
+            Port target = ports.get(to);
+            if (answers(target) && target.listener != null) {
+                peer = target;
+                peerLoop = anyLoop(target);
+                heardMillis = scheduler.millis();
+            } else {
+                retryMillis = scheduler.millis() + dice.between(100, 1000);
+                tell(listener -> listener.onLost(to, PeerHub.HEARTBEAT_LANE, "cannot connect"));
+            }
+        }
+
+        private void openSoon(int lane) {
+            Port target = peer;
+            scheduler.after(2 * latency(), () -> {
+                if (peer == target && answers(target) && !lanes.containsKey(lane)) {
+                    lanes.put(
+                            lane,
+                            new Lane(
+                                    new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(own.id, to)),
+                                    new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(to, own.id))));
+                    tell(listener -> listener.onReady(to, lane, true));
+                }
+            });
+        }
+
+        private void tell(Consumer<PeerListener> news) {
+            ownLoop.input(() -> {
+                if (!own.isClosed) {
+                    news.accept(own.listener);
+                }
+            });
+        }
+
+        boolean send(int lane, byte[] frame) {
+            Lane open = lanes.get(lane);
+            if (open == null) {
+                if (wanted.add(lane) && peer != null) {
+                    openSoon(lane);
+                }
+                return false;
+            }
+            Port target = peer;
+            SimLoop loop = peerLoop;
+            open.frames()
+                    .send(() -> loop.input(() -> {
+                        if (!target.isClosed) {
+                            target.listener.onFrame(own.id, lane, frame);
+                        }
+                    }));
+            return true;
+        }
+
+        boolean reply(Port from, int lane, byte[] frame) {
+            Lane open = peer == from ? lanes.get(lane) : null;
+            if (open != null) {
+                open.replies().send(() -> tell(listener -> listener.onReply(to, lane, frame)));
+            }
+            return open != null;
+        }
+
+        void closePipes() {
+            lanes.values().forEach(open -> {
+                open.frames().close();
+                open.replies().close();
+            });
+        }
+
+        void lose() {
+            closePipes();
+            lanes.keySet().forEach(lane -> tell(listener -> listener.onLost(to, lane, "connection lost")));
+            lanes.clear();
+            peer = null;
+            retryMillis = scheduler.millis() + dice.between(0, 300);
+        }
+    }
+}

@@ -1,0 +1,281 @@
+package org.rmqtt.simulator.world;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.broker.Broker;
+import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.simulator.kernel.Dice;
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.simulator.kernel.SimProcess;
+
+/** A machine with a disk, and the real broker that runs on it. Its methods do what the framework and the operator do. */
+public final class SimNode {
+    private static final long BOOT_TIMEOUT_MILLIS = 10_000;
+
+    private final SimCluster cluster;
+    private final long id;
+    private final SimDisk disk;
+    private final Dice dice;
+    private int starts;
+
+    /** Null while no process runs. */
+    private Life life;
+
+    /** One process. */
+    private final class Life {
+        final SimProcess process =
+                new SimProcess(cluster.scheduler(), "node" + id + "." + ++starts, dice.between(1, 3));
+
+        /** Binds and unbinds services, as the framework's threads do. */
+        final SimExecutor framework = process.newThread("framework");
+
+        final List<SimConnection> connections = new ArrayList<>();
+        Broker broker;
+        DiskJournal journal;
+        SimNetwork.Port port;
+        SimLog.Server server;
+        boolean listens;
+        boolean isChanging;
+        int pauses;
+
+        void boot() {
+            broker = new Broker(process, id, process);
+            broker.memory().setLimit(cluster.settings().memoryBytes());
+            attachJournal();
+            if (cluster.settings().isStandalone()) {
+                listen();
+                return;
+            }
+            broker.cluster().configure(cluster.settings().cluster());
+            startPlugin(0);
+            server.whenInUse().thenRunAsync(this::listen, framework);
+            framework.schedule(
+                    () -> {
+                        if (!listens) {
+                            broker.cluster().waitForCluster(true);
+                            listen();
+                        }
+                    },
+                    BOOT_TIMEOUT_MILLIS,
+                    TimeUnit.MILLISECONDS);
+        }
+
+        void listen() {
+            if (!listens) {
+                broker.begin();
+                listens = true;
+            }
+        }
+
+        void attachJournal() {
+            journal = disk.openJournal(process, cluster.settings().journalBytes());
+            try {
+                broker.journal().use(journal);
+            } catch (IOException e) {
+                // only a full disk does that; a supervisor would start the process again
+                cluster.scheduler().after(0, this::failToStart);
+                process.await(new CompletableFuture<>(), Long.MAX_VALUE);
+            }
+        }
+
+        private void failToStart() {
+            if (life == this) {
+                kill();
+            }
+        }
+
+        void detachJournal() {
+            broker.journal().leave(journal);
+            try {
+                journal.close();
+            } catch (IOException e) {
+                // as after a crash, the next start finds a torn end
+                cluster.note("the journal of node " + id + " was not closed: " + e.getMessage());
+            }
+        }
+
+        void startPlugin(int applied) {
+            port = cluster.network().open(id, process);
+            broker.cluster().setNetwork(port);
+            server = cluster.log()
+                    .start(
+                            id,
+                            process,
+                            broker.cluster().stateMachine(),
+                            applied,
+                            log -> framework.execute(() -> {
+                                if (log == server) {
+                                    broker.cluster().setLog(log);
+                                }
+                            }));
+        }
+
+        int stopPlugin() {
+            int applied = server.stop();
+            server = null;
+            port.close(true);
+            broker.cluster().setNetwork(null);
+            return applied;
+        }
+
+        void end(boolean isNoticed) {
+            if (life == this) {
+                life = null;
+                process.kill();
+                Optional.ofNullable(server).ifPresent(SimLog.Server::stop);
+                Optional.ofNullable(port).ifPresent(open -> open.close(isNoticed));
+                connections.forEach(connection -> connection.brokerDied(isNoticed));
+            }
+        }
+    }
+
+    SimNode(SimCluster cluster, long id) {
+        this.cluster = cluster;
+        this.id = id;
+        this.dice = cluster.scheduler().dice().split();
+        this.disk = new SimDisk(cluster.scheduler());
+    }
+
+    /** The node id. */
+    public long id() {
+        return id;
+    }
+
+    /** The disk. */
+    public SimDisk disk() {
+        return disk;
+    }
+
+    /** The current process, or null. */
+    public SimProcess process() {
+        return life == null ? null : life.process;
+    }
+
+    /** The current broker; null while there is none. */
+    public Broker broker() {
+        return life == null ? null : life.broker;
+    }
+
+    /** The thread that applies the log; null while there is none. */
+    public SimExecutor applier() {
+        return life == null || life.server == null ? null : life.server.applier();
+    }
+
+    /** Whether it accepts connections, and no operator's action is running. */
+    public boolean isReady() {
+        return life != null && life.listens && !life.isChanging;
+    }
+
+    /** Starts a process unless one is running. */
+    public void start() {
+        if (life == null) {
+            life = new Life();
+            life.framework.execute(life::boot);
+        }
+    }
+
+    /** SIGKILL: the operating system keeps what was written, and resets the connections. */
+    public void kill() {
+        if (life != null) {
+            life.end(true);
+        }
+    }
+
+    /** The machine loses power: unsynced writes are lost, and connections fall silent. */
+    public void losePower() {
+        if (life != null) {
+            life.end(false);
+        }
+        disk.losePower();
+    }
+
+    /** SIGSTOP; returns what continues this process. */
+    public Runnable pause() {
+        Life paused = life;
+        if (paused == null) {
+            return () -> {};
+        }
+        paused.pauses++;
+        paused.process.setPaused(true);
+        return () -> paused.process.setPaused(--paused.pauses > 0);
+    }
+
+    /** SIGTERM: the node leaves gracefully, and its process ends. Does nothing unless the node {@link #isReady}. */
+    public void terminate() {
+        change(ending -> {
+            ending.broker.cluster().finish();
+            ending.listens = false;
+            if (ending.server != null) {
+                ending.broker.cluster().unsetLog(ending.server, true);
+                ending.stopPlugin();
+            }
+            ending.broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
+            ending.detachJournal();
+            ending.broker.close();
+            cluster.scheduler().after(0, () -> ending.end(true));
+        });
+    }
+
+    /** The cluster plug-in is updated in place, which takes so long. */
+    public void updatePlugin(long millis) {
+        change(current -> {
+            if (current.server != null && current.broker.cluster().suspendLog(current.server) != null) {
+                int applied = current.stopPlugin();
+                current.process.await(new CompletableFuture<>(), millis);
+                current.startPlugin(applied);
+            }
+        });
+    }
+
+    /** The cluster plug-in is stopped for so long: the node goes on alone with its connected clients. */
+    public void stopPlugin(long millis) {
+        change(current -> {
+            if (current.server != null) {
+                current.broker.cluster().unsetLog(current.server, false);
+                current.stopPlugin();
+                current.process.await(new CompletableFuture<>(), millis);
+                current.broker.cluster().stateMachine().reset();
+                current.startPlugin(0);
+            }
+        });
+    }
+
+    /** The storage plug-in is restarted, which takes so long. */
+    public void restartStorage(long millis) {
+        change(current -> {
+            current.detachJournal();
+            current.process.await(new CompletableFuture<>(), millis);
+            current.attachJournal();
+        });
+    }
+
+    private void change(Consumer<Life> action) {
+        Life current = life;
+        if (isReady()) {
+            current.isChanging = true;
+            current.framework.execute(() -> {
+                action.accept(current);
+                current.isChanging = !current.listens;
+            });
+        }
+    }
+
+    /** Accepts a connection on a loop, or on any if that is negative; null if no process listens. */
+    SimConnection accept(SimClient client, int loop) {
+        if (life == null || !life.listens) {
+            return null;
+        }
+        int loops = life.process.all().size();
+        SimConnection connection = new SimConnection(
+                cluster, client, life.process, life.process.loop(loop < 0 ? dice.below(loops) : loop % loops));
+        life.connections.add(connection);
+        connection.open(life.broker.gate());
+        return connection;
+    }
+}
