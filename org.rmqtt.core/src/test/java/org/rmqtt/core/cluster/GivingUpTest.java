@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -19,6 +20,7 @@ import org.rmqtt.core.state.StatesWithInboxes;
 class GivingUpTest {
     private final BrokerState state = StatesWithInboxes.create();
     private final GivingUp givingUp = new GivingUp(
+            SystemEnvironment.INSTANCE,
             reader -> CompletableFuture.completedFuture(reader.apply(state)),
             (command, reply) -> reply.onReply(apply(command)));
     private long index;
@@ -66,9 +68,10 @@ class GivingUpTest {
         assertThat(state.client("c")).isNotNull();
         BrokerState before = new BrokerState(new StateObserver() {});
         GivingUp early = new GivingUp(
+                SystemEnvironment.INSTANCE,
                 reader -> CompletableFuture.completedFuture(reader.apply(before)),
                 (command, reply) -> reply.onReply(before.apply(1, command)));
         assertThatThrownBy(() -> early.of(List.of(2L)).toCompletableFuture().join())
-                .hasMessageContaining("this is level 1");
+                .hasMessageContaining("no cluster that replicates sessions");
     }
 }

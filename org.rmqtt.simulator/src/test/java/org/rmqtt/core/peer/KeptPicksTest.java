@@ -14,12 +14,14 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.cluster.TestScheduler;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.simulator.kernel.SimProcess;
 
 /** What becomes of messages whose member of a shared group was at a node that died, on three nodes with real lanes. */
 class KeptPicksTest {
@@ -33,14 +35,7 @@ class KeptPicksTest {
 
     @BeforeEach
     void join() {
-        for (long id = 1; id <= 3; id++) {
-            new MiniNode(id, nodes);
-        }
-        for (long id = 1; id <= 3; id++) {
-            refs.add(((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
-        }
-        nodes.forEach((id, node) -> node.join(refs.get(id.intValue() - 1)));
-        MiniNode.run(nodes);
+        refs.addAll(MiniNode.start(nodes));
         one = nodes.get(1L);
         two = nodes.get(2L);
         three = nodes.get(3L);
@@ -75,13 +70,12 @@ class KeptPicksTest {
     }
 
     private void kill(long node) {
-        MiniNode dead = nodes.remove(node);
-        dead.cut = true;
+        nodes.get(node).kill();
         MiniNode.apply(nodes, new Command.NodeDown(refs.get((int) node - 1), 2));
     }
 
     private int kept() {
-        return one.hub.lanes(one).kept().size();
+        return one.lanes().kept().size();
     }
 
     @Test
@@ -145,13 +139,14 @@ class KeptPicksTest {
         MiniNode.run(nodes);
         assertThat(three.of("three")).containsExactly("1");
         assertThat(kept()).isZero();
-        assertThat(two.hub.lanes(two).kept().size()).isEqualTo(1);
+        assertThat(two.lanes().kept().size()).isEqualTo(1);
     }
 
     @Test
     void theOldestAreGivenUpWhenThereAreTooMany() {
-        Counters counters = new Counters(1);
-        KeptPicks picks = new KeptPicks(counters.page(0));
+        SimProcess process = new SimProcess(TestScheduler.create(), "node", 1);
+        Counters counters = new Counters(process, 1);
+        KeptPicks picks = new KeptPicks(process, counters.page(0));
         SharedPick member = new SharedPick(FILTER, "two");
         for (int i = 0; i < KeptPicks.MAX_MESSAGES + 10; i++) {
             picks.accepted(picks.keep(message("" + i, QoS.AT_LEAST_ONCE), member, refs.get(1)), true);

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -13,11 +12,6 @@ import org.rmqtt.core.state.Command.NodeRef;
 /** What sessions get that find an adopter, and another one when that dies too. */
 class AdoptionTest {
     private final TestCluster nodes = new TestCluster(3);
-
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
 
     @Test
     void whatADeadNodeHasNotAcknowledgedKeepsItsOrderWhenItsAdopterIsDeadToo() {
@@ -35,6 +29,8 @@ class AdoptionTest {
         nodes.route("3");
         nodes.apply(new Command.NodeDown(adopter, 1));
         nodes.route("4");
+        // node 3 has the last replica of some
+        nodes.net().revive(3);
         TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, 1, "1", "2", "3", "4"));
     }
 
@@ -42,7 +38,7 @@ class AdoptionTest {
     void whatWasForOthersOnADeadNodeIsNotForASessionThatCameThereLater() {
         TestCluster.CLIENTS.forEach(client -> nodes.connect(client, 1));
         nodes.connect("stays", 3);
-        nodes.net().place(1).unreachable.add(3L);
+        nodes.net().mute(1, 3);
         nodes.route("1");
         TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, 1, "1"));
         TestCluster.CLIENTS.forEach(client -> nodes.apply(nodes.claim(client, 3)));
@@ -79,6 +75,8 @@ class AdoptionTest {
         nodes.route("3");
         nodes.apply(new Command.NodeDown(second, 1));
         nodes.route("4");
+        // node 3 has the last replica of some
+        nodes.net().revive(3);
         TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, 1, "1", "2", "3", "4"));
     }
 
@@ -150,12 +148,12 @@ class AdoptionTest {
         TestCluster.CLIENTS.forEach(client -> nodes.connect(client, 3));
         nodes.kill(3);
         nodes.apply(new Command.NodeDown(nodes.ref(3), 1));
-        nodes.settle();
+        TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, nodes.owner(client)));
         Set<Integer> last = new HashSet<>();
         for (String client : TestCluster.CLIENTS) {
-            last.add(nodes.node(nodes.client(client).owner().id()).lastPacketId(client));
+            last.add(nodes.node(nodes.owner(client)).nextPacketId(client));
         }
         // of 20 numbers below 65,536 more than two are equal once in millions of runs
-        assertThat(last).hasSizeGreaterThan(17).doesNotContain(0);
+        assertThat(last).hasSizeGreaterThan(17).doesNotContain(1);
     }
 }

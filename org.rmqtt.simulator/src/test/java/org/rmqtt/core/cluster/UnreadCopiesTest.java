@@ -1,23 +1,20 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptProto;
 
 /** Sessions with copies hold more messages than their nodes have memory for. */
@@ -30,41 +27,31 @@ class UnreadCopiesTest {
     private static final List<String> CLIENTS = TestCluster.CLIENTS.subList(0, 3);
 
     private final TestCluster nodes = new TestCluster(3);
-    private final Map<Long, MemoryJournal> disks = new HashMap<>();
+    private final Map<Long, TestDisk> disks = new HashMap<>();
 
     @BeforeEach
     void fill() {
-        nodes.all().values().forEach(node -> {
+        nodes.all().forEach(node -> {
             node.setMemory(MEMORY);
-            disks.put(node.id, new MemoryJournal(Runnable::run));
+            disks.put(node.id, nodes.newDisk());
             node.use(disks.get(node.id));
         });
-        nodes.keepCopies();
         CLIENTS.forEach(client -> nodes.connect(client, 1));
         awaitCopies();
         for (String message : MESSAGES) {
             CompletableFuture<Void> accepted = nodes.node(3).publish(TestCluster.message(message));
-            until("a message is accepted", accepted::isDone);
+            nodes.until("a message is accepted", accepted::isDone);
         }
     }
 
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
-
     private void awaitCopies() {
-        CLIENTS.forEach(client -> until(client + " has two copies", () -> {
-            InboxPlace place = nodes.client(client).inbox();
-            return place.copies().size() == 2
-                    && place.copies().contains(nodes.client(client).owner().id());
-        }));
+        nodes.awaitReplicas(CLIENTS);
     }
 
     private void findAll() {
         for (String client : CLIENTS) {
-            long owner = nodes.client(client).owner().id();
-            until(client + " is complete", () -> !nodes.node(owner).isAwaited(client));
+            long owner = nodes.owner(client);
+            nodes.until(client + " is complete", () -> !nodes.node(owner).isAwaited(client));
             find(client, owner);
         }
     }
@@ -73,7 +60,8 @@ class UnreadCopiesTest {
         assertThat(nodes.node(node).take(client).stream().map(UnreadCopiesTest::name))
                 .as(client + " at " + node)
                 .isEqualTo(MESSAGES.stream().map(UnreadCopiesTest::name).toList());
-        assertThat(nodes.node(node).counters.sum(Counter.DROPPED_MEMORY)).isZero();
+        assertThat(nodes.node(node).broker.counters().sum(Counter.DROPPED_MEMORY))
+                .isZero();
     }
 
     private static String name(String message) {
@@ -103,7 +91,7 @@ class UnreadCopiesTest {
             long node = second;
             nodes.restart(node, fresh -> {
                 fresh.setMemory(MEMORY);
-                fresh.use(new MemoryJournal(Runnable::run));
+                fresh.use(nodes.newDisk());
             });
             awaitCopies();
         }
@@ -115,9 +103,9 @@ class UnreadCopiesTest {
 
     @Test
     void theyStayWhenTheStorageGoesAndComesBack() {
-        MemoryJournal disk = disks.get(1L);
+        TestDisk disk = disks.get(1L);
         nodes.node(1).leave(disk);
-        disk.write();
+        disk.sync();
         nodes.node(1).use(disk.crash());
         findAll();
     }
@@ -125,13 +113,13 @@ class UnreadCopiesTest {
     @Test
     void aFollowerWhoseJournalWasEmptiedGetsItsReplicasAgain() {
         for (long follower = 2; follower <= 3; follower++) {
-            MemoryJournal disk = disks.get(follower);
+            TestDisk disk = disks.get(follower);
             disk.clear();
             nodes.node(follower).leave(disk);
-            disk.write();
+            disk.sync();
             nodes.node(follower).use(disk);
         }
-        until(
+        nodes.until(
                 "the replicas are complete",
                 () -> copies(disks.get(2L)) + copies(disks.get(3L)) >= CLIENTS.size() * MESSAGES.size());
         NodeRef lost = nodes.ref(1);
@@ -143,23 +131,22 @@ class UnreadCopiesTest {
     @Test
     void aNodeThatGoesOnAloneKeepsThemForItself() {
         nodes.node(1).leave(false);
-        until("nothing is kept for a cluster", () -> copies(disks.get(1L)) == 0);
+        nodes.until("nothing is kept for a cluster", () -> copies(disks.get(1L)) == 0);
         CLIENTS.forEach(client -> find(client, 1));
     }
 
-    private static int copies(MemoryJournal disk) {
-        disk.write();
-        List<KeptProto> copies = new ArrayList<>();
-        for (byte[] record : disk.kept().values()) {
-            try {
-                KeptProto kept = KeptProto.parseFrom(record);
-                if (kept.hasCopy()) {
-                    copies.add(kept);
-                }
-            } catch (InvalidProtocolBufferException e) {
-                throw new AssertionError(e);
-            }
-        }
-        return copies.size();
+    /** The records of a cluster's inboxes: those of sets whose mark names no standalone session. */
+    private static long copies(TestDisk disk) {
+        List<KeptCopyProto> records = disk.records().stream()
+                .filter(KeptProto::hasCopy)
+                .map(KeptProto::getCopy)
+                .toList();
+        Set<Long> standalone = records.stream()
+                .filter(record -> record.getOwnerSession() != 0)
+                .map(KeptCopyProto::getSet)
+                .collect(Collectors.toSet());
+        return records.stream()
+                .filter(record -> !standalone.contains(record.getSet()))
+                .count();
     }
 }

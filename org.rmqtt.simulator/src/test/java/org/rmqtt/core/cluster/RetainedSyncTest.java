@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.Message;
@@ -21,7 +20,7 @@ class RetainedSyncTest {
     private static final long NOTHING_RETAINED = 0;
 
     private final TestNode node = new TestNode(1);
-    private final RetainedMessages retained = new RetainedMessages();
+    private final RetainedMessages retained = new RetainedMessages(node.process, node.broker.memory());
     private long seconds;
     private final RetainedSync sync =
             new RetainedSync(retained, node.cluster.hub, node.loop(), () -> TimeUnit.SECONDS.toNanos(seconds));
@@ -35,11 +34,6 @@ class RetainedSyncTest {
         });
         retained.replicate(1);
         sync.joined();
-    }
-
-    @AfterEach
-    void close() {
-        node.close();
     }
 
     private static Message message(String topic) {

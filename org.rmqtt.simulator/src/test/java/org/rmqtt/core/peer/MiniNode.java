@@ -1,26 +1,25 @@
 package org.rmqtt.core.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongPredicate;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.cluster.TestScheduler;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
@@ -33,6 +32,9 @@ import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.core.state.StateObservers;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimLoop;
+import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
@@ -41,18 +43,19 @@ import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
-import org.rmqtt.wire.SessionPartProto;
 
-/** State, routing and lanes of one node, with one loop that runs on the thread of the test; frames go by hand-over. */
-final class MiniNode implements SessionLoop, PeerItems {
+/** The state, routing table and lanes of one node with one simulated loop. Its clients only record what they get. */
+final class MiniNode implements PeerItems {
     final long id;
     final Map<String, List<String>> received = new HashMap<>();
     final Map<String, Share> shares = new HashMap<>();
-    final Counters counters = new Counters(1);
+    final Counters counters;
     final BrokerState state = new BrokerState(new StateObserver() {});
     private final Map<Long, MiniNode> all;
     private final Map<String, LocalClient> clients = new HashMap<>();
-    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Scheduler scheduler;
+    private final SimProcess process;
+    private final SimLoop loop;
     private final Routing routing;
     private final NodeDelivery nodeDelivery;
     final PeerHub hub;
@@ -65,19 +68,43 @@ final class MiniNode implements SessionLoop, PeerItems {
     /** Runs when another node comes up, before the command that says so is done. */
     Runnable duringUp = () -> {};
 
-    /** Whether the clients of this node are owed what a node that went at an index has not acknowledged. */
-    LongPredicate owed = goneAt -> false;
-
-    MiniNode(long id, Map<Long, MiniNode> all) {
+    private MiniNode(Scheduler scheduler, long id, Map<Long, MiniNode> all) {
+        this.scheduler = scheduler;
         this.id = id;
+        process = new SimProcess(scheduler, "node-" + id, 1);
+        loop = process.loop(0);
+        counters = new Counters(process, 1);
         this.all = all;
         RoutingTable table = new RoutingTable(id, 1, name -> clients.computeIfAbsent(name, Receiver::new));
         routing = new Routing(table);
-        nodeDelivery = new NodeDelivery(List.of(this), routing);
-        hub = new PeerHub(routing, nodeDelivery, List.of(this), counters);
+        nodeDelivery =
+                new NodeDelivery(process, List.of(loop), routing, new MemoryBudget(process, process.maxHeapBytes()));
+        nodeDelivery.journal().setReplicated(true);
+        hub = new PeerHub(routing, nodeDelivery, List.of(loop), counters);
         hub.start(this, message -> null);
         state.observe(new StateObservers(List.of(hub.early(), table, hub, new During())));
         all.put(id, this);
+    }
+
+    /** Fills a map with three members of a cluster at the current state level, and returns their incarnations. */
+    static List<NodeRef> start(Map<Long, MiniNode> all) {
+        Scheduler scheduler = TestScheduler.create();
+        // no test may last until the lanes repeat a frame by themselves
+        scheduler.setJitterMicros(1);
+        List<Long> ids = List.of(1L, 2L, 3L);
+        ids.forEach(id -> new MiniNode(scheduler, id, all));
+        up(all, 1, 1, 1);
+        apply(all, new Command.SetLevel(BrokerState.LEVEL));
+        List<NodeRef> refs = ids.stream().map(id -> up(all, id, id, id)).toList();
+        refs.forEach(ref -> all.get(ref.id()).join(ref));
+        run(all);
+        return refs;
+    }
+
+    /** Registers a process of a node, and returns its incarnation. */
+    static NodeRef up(Map<Long, MiniNode> all, long id, long instance, long store) {
+        Command up = new Command.NodeUp(id, instance, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 1, store);
+        return ((CommandReply.Up) apply(all, up)).node();
     }
 
     private final class During implements StateObserver {
@@ -99,16 +126,9 @@ final class MiniNode implements SessionLoop, PeerItems {
 
     /** Until nothing is left to do anywhere. */
     static void run(Map<Long, MiniNode> all) {
-        boolean any = true;
-        while (any) {
-            any = false;
-            for (MiniNode node : all.values()) {
-                for (Runnable task = node.tasks.poll(); task != null; task = node.tasks.poll()) {
-                    task.run();
-                    any = true;
-                }
-            }
-        }
+        TestScheduler.runUntil(
+                all.values().iterator().next().scheduler, "all nodes are idle", () -> all.values().stream()
+                        .allMatch(node -> node.process.isIdle()));
     }
 
     void join(NodeRef ref) {
@@ -117,61 +137,47 @@ final class MiniNode implements SessionLoop, PeerItems {
     }
 
     void route(Message message) {
-        execute(() -> nodeDelivery.on(this).route(message));
+        loop.execute(() -> nodeDelivery.on(loop).route(message));
         run(all);
     }
 
-    /** A publisher has come to this node, and repeats a message. */
-    void offer(Message message) {
-        execute(() -> nodeDelivery.on(this).offer(message, List.of()));
+    LaneSet lanes() {
+        return hub.lanes(loop);
+    }
+
+    /** Runs an action on the loop, and everything that follows from it. */
+    void run(Runnable action) {
+        loop.execute(action);
         run(all);
+    }
+
+    /** Forwards a message that was routed at an index, ahead of the tasks that the current command gives the loop. */
+    void forwardLate(Message message, long toNode, long routedAt) {
+        loop.input(() -> lanes().forward(message, toNode, routedAt, new Ticket(), true));
+    }
+
+    /** Ends the process. */
+    void kill() {
+        all.remove(id);
+        process.kill();
     }
 
     /** Whether publishers are not to be read. */
     boolean isCongested() {
-        return nodeDelivery.on(this).isCongested();
+        return nodeDelivery.on(loop).isCongested();
     }
 
     /** The client that has got a message by a shared subscription is done with it. */
     void settle(String text) {
-        hub.lanes(this).settled(shares.get(text));
-        hub.forEachLoop(LaneSet::tick);
-        run(all);
+        run(() -> {
+            lanes().settled(shares.get(text));
+            lanes().tick();
+        });
     }
 
     /** What a client has got, by payload. */
     List<String> of(String client) {
         return received.getOrDefault(client, List.of());
-    }
-
-    // ---- the loop
-
-    @Override
-    public int index() {
-        return 0;
-    }
-
-    @Override
-    public boolean isInside() {
-        return true;
-    }
-
-    @Override
-    public void execute(Runnable task) {
-        tasks.add(task);
-    }
-
-    @Override
-    public void schedule(Runnable task, long delay, TimeUnit unit) {
-        // no time passes here
-        if (delay == 0) {
-            execute(task);
-        }
-    }
-
-    @Override
-    public <T> T unwrap(Class<T> type) {
-        throw new ClassCastException(type.getName());
     }
 
     // ---- the network
@@ -261,7 +267,7 @@ final class MiniNode implements SessionLoop, PeerItems {
 
         @Override
         public SessionLoop loop() {
-            return MiniNode.this;
+            return loop;
         }
 
         @Override
@@ -270,13 +276,8 @@ final class MiniNode implements SessionLoop, PeerItems {
         }
 
         @Override
-        public boolean takes(long index, long turn) {
+        public boolean takes(long index) {
             return true;
-        }
-
-        @Override
-        public boolean isOwed(long goneAt, long routedAt) {
-            return owed.test(goneAt);
         }
 
         @Override
@@ -305,27 +306,12 @@ final class MiniNode implements SessionLoop, PeerItems {
         public void deliverMerged(Message message, SharedFrames shared) {
             // taken when it was gathered
         }
-
-        @Override
-        public void deliverOwed(Message message) {
-            got(message);
-        }
     }
 
     // ---- what is no message
 
     @Override
     public void onBarrier(long fromNode, int lane, BarrierProto barrier, LoopDelivery delivery) {
-        // no session moves here
-    }
-
-    @Override
-    public void onMatchedAgain(long index, LoopDelivery delivery) {
-        // no session moves here
-    }
-
-    @Override
-    public void onSession(long fromNode, SessionPartProto part, LoopDelivery delivery) {
         // no session moves here
     }
 
@@ -346,7 +332,7 @@ final class MiniNode implements SessionLoop, PeerItems {
 
     @Override
     public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
-        // no session moves here
+        received.computeIfAbsent(follow.getClientId(), key -> new ArrayList<>()).add(new String(message.payload()));
     }
 
     @Override

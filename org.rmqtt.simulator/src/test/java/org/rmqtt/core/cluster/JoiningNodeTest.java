@@ -1,7 +1,6 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
 import java.time.Duration;
 import java.util.AbstractList;
@@ -9,9 +8,6 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
@@ -24,15 +20,12 @@ import org.rmqtt.core.state.Command.NodeRef;
 class JoiningNodeTest {
     private final TestCluster nodes = new TestCluster(3);
 
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
-
     @Test
     void anAdopterThatDiesWhileTheOwnerComesBackOwesItNothing() {
         TestCluster.CLIENTS.forEach(client -> nodes.connect(client, 2));
         nodes.net().hold(2);
+        // or node 3 could give up the replicas on node 2 and die with the only ones
+        nodes.net().hold(3);
         nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
         List<String> adopted = nodes.ownedBy(3);
         assertThat(adopted).isNotEmpty();
@@ -40,11 +33,12 @@ class JoiningNodeTest {
         nodes.kill(3);
         nodes.route("not acknowledged by the adopter");
         int[] imports = new int[1];
-        nodes.behind(command -> command instanceof Command.Import && ++imports[0] == TestCluster.CLIENTS.size()
-                ? new Command.NodeDown(adopter, 1)
-                : null);
-        nodes.net().goOn(2);
-        until("node 2 is back", () -> nodes.ref(2) != null);
+        nodes.net()
+                .behind(command -> command instanceof Command.Import && ++imports[0] == TestCluster.CLIENTS.size()
+                        ? new Command.NodeDown(adopter, 1)
+                        : null);
+        nodes.net().release(2);
+        nodes.awaitMember(2);
         adopted.forEach(client -> nodes.awaitHeld(client, 2, "not acknowledged by the adopter"));
     }
 
@@ -54,10 +48,12 @@ class JoiningNodeTest {
         NodeRef dead = nodes.ref(3);
         nodes.kill(3);
         nodes.route("not acknowledged by the dead");
-        nodes.behind(command ->
-                command instanceof Command.NodeUp up && up.nodeId() == 2 ? new Command.NodeDown(dead, 1) : null);
+        nodes.net()
+                .behind(command -> command instanceof Command.NodeUp up && up.nodeId() == 2
+                        ? new Command.NodeDown(dead, 1)
+                        : null);
         nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
-        until("node 2 is back", () -> nodes.ref(2) != null);
+        nodes.awaitMember(2);
         List<String> adopted = nodes.ownedBy(2);
         assertThat(adopted).isNotEmpty();
         adopted.forEach(client -> nodes.awaitHeld(client, 2, "not acknowledged by the dead"));
@@ -65,42 +61,47 @@ class JoiningNodeTest {
 
     @Test
     void publishersAreNotReadFromWhenANodeKnowsThatItWasGivenUp() {
-        List<Boolean> held = new CopyOnWriteArrayList<>();
-        nodes.before(command -> {
+        IdleClient client = new IdleClient(nodes.node(2));
+        List<Boolean> held = new ArrayList<>();
+        nodes.net().before(command -> {
             if (command instanceof Command.NodeUp up && up.nodeId() == 2) {
-                held.add(nodes.node(2).held);
+                held.add(!client.isRead());
             }
             return null;
         });
         nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
-        until("node 2 is back", () -> nodes.ref(2) != null);
+        nodes.awaitMember(2);
         assertThat(held).as("when the others hear that it is back").containsExactly(true);
-        until("its publishers go on", () -> !nodes.node(2).held);
+        nodes.until("its publishers go on", client::isRead);
     }
 
     @Test
-    void aNodeThatWasOutOfTouchReadsNoPublishersUntilItHasCaughtUp() throws Exception {
+    void aNodeThatWasOutOfTouchReadsNoPublishersUntilItHasCaughtUp() {
         Duration timeout = Duration.ofSeconds(2);
         TestNode two = nodes.node(2);
+        IdleClient client = new IdleClient(two);
         two.cluster.configure(
                 new ClusterSettings(timeout, false, false, timeout, timeout, ClusterSettings.DEFAULT.peers()));
         nodes.connect("moves", 2);
         nodes.kill(2);
         nodes.apply(nodes.claim("moves", 1));
         nodes.apply(nodes.claim("other", 1));
-        until("node 2 hears nobody", () -> !two.cluster.liveness.hearsMajority(timeout.toNanos() / 2));
+        nodes.until("node 2 hears nobody", () -> !two.cluster.liveness.hearsMajority(timeout.toNanos() / 2));
         // after the next beat
-        two.cluster
-                .thread
-                .schedule(() -> {}, timeout.toMillis() / 2, TimeUnit.MILLISECONDS)
-                .get();
-        assertThat(two.held).isFalse();
+        nodes.scheduler.runFor(timeout.toMillis() / 2);
+        assertThat(client.isRead()).isTrue();
         nodes.net().place(2).caughtUp = new CompletableFuture<>();
         nodes.net().beginToRevive(2);
-        assertThat(two.held).as("with the first command that it has missed").isTrue();
+        assertThat(client.isRead())
+                .as("with the first command that it has missed")
+                .isFalse();
         nodes.net().revive(2);
+        nodes.hop();
+        assertThat(client.isRead())
+                .as("before the log says that it has caught up")
+                .isFalse();
         nodes.net().place(2).caughtUp.complete(null);
-        until("its publishers go on", () -> !two.held);
+        nodes.until("its publishers go on", client::isRead);
     }
 
     @Test
@@ -113,7 +114,7 @@ class JoiningNodeTest {
         }
         nodes.restart(1);
         List<String> got = new ArrayList<>();
-        until("all wills have come", () -> {
+        nodes.until("all wills have come", () -> {
             got.addAll(nodes.node(2).take("subscriber"));
             return got.size() >= TestCluster.CLIENTS.size();
         });
@@ -128,7 +129,7 @@ class JoiningNodeTest {
         nodes.kill(1);
         nodes.route(2, "1");
         Iterator<String> clients = TestCluster.CLIENTS.iterator();
-        nodes.behind(command -> {
+        nodes.net().behind(command -> {
             boolean isNext =
                     command instanceof Command.NodeUp up && up.nodeId() == 1 || command instanceof Command.Claim;
             return isNext && clients.hasNext() ? nodes.claim(clients.next(), 3) : null;
@@ -141,28 +142,26 @@ class JoiningNodeTest {
     /** A frame can complete the hand-over of a session, which would be dropped if its new owner were still unknown. */
     @Test
     void aNodeKnowsItsPeersBeforeItAcceptsFramesForItsNewIncarnation() {
-        try (TestNode fresh = new TestNode(4)) {
-            PeerHub hub = fresh.cluster.hub;
-            NodeRef own = new NodeRef(4, 100);
-            List<NodeRef> whileReading = new ArrayList<>();
-            List<NodeRef> up = List.of(nodes.ref(1), own);
+        PeerHub hub = new TestNode(4).cluster.hub;
+        NodeRef own = new NodeRef(4, 100);
+        List<NodeRef> whileReading = new ArrayList<>();
+        List<NodeRef> up = List.of(nodes.ref(1), own);
 
-            hub.join(own, new AbstractList<>() {
-                @Override
-                public NodeRef get(int index) {
-                    whileReading.add(hub.own());
-                    return up.get(index);
-                }
+        hub.join(own, new AbstractList<>() {
+            @Override
+            public NodeRef get(int index) {
+                whileReading.add(hub.own());
+                return up.get(index);
+            }
 
-                @Override
-                public int size() {
-                    return up.size();
-                }
-            });
+            @Override
+            public int size() {
+                return up.size();
+            }
+        });
 
-            assertThat(whileReading).isNotEmpty().doesNotContain(own);
-            assertThat(hub.own()).isEqualTo(own);
-            assertThat(hub.peers()).containsExactly(nodes.ref(1));
-        }
+        assertThat(whileReading).isNotEmpty().doesNotContain(own);
+        assertThat(hub.own()).isEqualTo(own);
+        assertThat(hub.peers()).containsExactly(nodes.ref(1));
     }
 }

@@ -1,20 +1,13 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.state.Command;
 
 /** An operator ends the session of a client that is on another node. */
 class TerminationTest {
     private final TestCluster nodes = new TestCluster(3);
-
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
 
     private boolean terminate(String client, long from) {
         return nodes.node(from).terminate(client);
@@ -30,7 +23,7 @@ class TerminationTest {
         assertThat(nodes.client("far")).isNull();
         assertThat(nodes.client("near")).isNull();
         assertThat(nodes.client("stays").isOnline()).isTrue();
-        until("its node has ended it", () -> !nodes.node(2).has("far"));
+        nodes.until("its node has ended it", () -> !nodes.node(2).has("far"));
         assertThat(nodes.node(2).has("stays")).isTrue();
         assertThat(terminate("far", 1)).as("it is gone").isFalse();
     }
@@ -39,7 +32,7 @@ class TerminationTest {
     void aSessionThatMovesMeanwhileEndsAllTheSame() {
         nodes.connect("c", 2);
         boolean[] moved = new boolean[1];
-        nodes.before(command -> {
+        nodes.net().before(command -> {
             if (command instanceof Command.Terminated && !moved[0]) {
                 moved[0] = true;
                 return nodes.claim("c", 3);
@@ -48,6 +41,6 @@ class TerminationTest {
         });
         assertThat(terminate("c", 1)).isTrue();
         assertThat(nodes.client("c")).isNull();
-        until("nobody has it any more", () -> !nodes.node(3).has("c"));
+        nodes.until("nobody has it any more", () -> !nodes.node(3).has("c"));
     }
 }

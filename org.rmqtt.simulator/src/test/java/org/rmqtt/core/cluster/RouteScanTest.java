@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.RouteView;
@@ -18,11 +17,6 @@ class RouteScanTest {
 
     private final TestCluster nodes = new TestCluster(2);
 
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
-
     @BeforeEach
     void connect() {
         for (int i = 0; i < CLIENTS; i++) {
@@ -31,7 +25,7 @@ class RouteScanTest {
     }
 
     private List<RouteView> scan(Predicate<RouteView> wanted, int limit) {
-        return nodes.node(1).routes(wanted, limit).toCompletableFuture().join();
+        return nodes.await(new RouteScan(nodes.node(1).cluster, wanted, limit).start());
     }
 
     @Test

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,10 +20,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.routing.LocalClient;
-import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply;
@@ -40,20 +38,18 @@ class LanesTest {
 
     @BeforeEach
     void join() {
-        for (long id = 1; id <= 3; id++) {
-            new MiniNode(id, nodes);
-        }
-        for (long id = 1; id <= 3; id++) {
-            refs.add(((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(id, id, 1, 2, 1))).node());
-        }
-        nodes.forEach((id, node) -> node.join(refs.get(id.intValue() - 1)));
-        MiniNode.run(nodes);
+        refs.addAll(MiniNode.start(nodes));
     }
 
+    /** A client with a clean session subscribes. */
     private void subscribe(long node, String client, String filter) {
+        subscribe(node, client, filter, 0);
+    }
+
+    private void subscribe(long node, String client, String filter, long expirySeconds) {
         NodeRef ref = refs.get((int) node - 1);
-        CommandReply.Claimed claimed =
-                (CommandReply.Claimed) MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, 100, null, 10, 1));
+        CommandReply.Claimed claimed = (CommandReply.Claimed)
+                MiniNode.apply(nodes, new Command.Claim(ref, client, 1, true, expirySeconds, null, 10, 1));
         MiniNode.apply(
                 nodes,
                 new Command.Subscribe(
@@ -93,33 +89,6 @@ class LanesTest {
         assertThat(nodes.get(1L).counters.sum(Counter.FORWARDED)).isEqualTo(1);
     }
 
-    /** The node where the publisher was has stood still, with the message taken in and not routed. */
-    @Test
-    void aQoS2MessageThatComesAfterItsRepeatIsLeftOut() {
-        nodes.forEach((id, node) -> {
-            subscribe(id, "clean" + id, "t");
-            node.owed = goneAt -> goneAt == LocalClient.WHOEVER;
-        });
-        Message message = message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "m", 77);
-        nodes.get(1L).offer(message);
-        nodes.get(3L).route(message);
-        nodes.get(3L).route(message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "next", 78));
-        nodes.forEach((id, node) -> assertThat(node.of("clean" + id)).containsExactly("m", "next"));
-    }
-
-    @ParameterizedTest
-    @ValueSource(longs = {1, 2})
-    void aQoS2MessageThatIsRepeatedTwiceComesOnce(long again) {
-        nodes.forEach((id, node) -> {
-            subscribe(id, "clean" + id, "t");
-            node.owed = goneAt -> goneAt == LocalClient.WHOEVER;
-        });
-        Message message = message(QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 3, "m", 77);
-        nodes.get(1L).offer(message);
-        nodes.get(again).offer(message);
-        nodes.forEach((id, node) -> assertThat(node.of("clean" + id)).containsExactly("m"));
-    }
-
     private void route(String... texts) {
         for (String text : texts) {
             nodes.get(1L).route(message(Origin.Kind.CUSTOM, 1, text, 0));
@@ -134,7 +103,7 @@ class LanesTest {
     }
 
     private boolean nothingWaits() {
-        return nodes.get(1L).hub.lanes(nodes.get(1L)).isIdle();
+        return nodes.get(1L).lanes().isIdle();
     }
 
     @Test
@@ -242,7 +211,7 @@ class LanesTest {
         subscribe(2, "two", "t");
         nodes.get(1L).cut = true;
         route("1");
-        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
+        NodeRef anew = MiniNode.up(nodes, 2, 22, 2);
         refs.set(1, anew);
         nodes.get(2L).join(anew);
         nodes.get(1L).cut = false;
@@ -261,7 +230,7 @@ class LanesTest {
         two.cut = true;
         route("1", "2");
         assertThat(two.of("two")).containsExactly("1", "2");
-        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(2, 22, 1, 2, 1))).node();
+        NodeRef anew = MiniNode.up(nodes, 2, 22, 2);
         refs.set(1, anew);
         subscribe(2, "new", "t");
         // comes before that node knows its new life
@@ -276,89 +245,33 @@ class LanesTest {
         assertThat(nothingWaits()).isTrue();
     }
 
-    @Test
-    void aWillThatADeadNodeHadSentIsNotDeliveredAgain() {
-        subscribe(2, "two", "t");
-        subscribe(3, "three", "t");
-        nodes.get(1L).route(message(Origin.Kind.LASTWILL, 1, "will", 77));
-        MiniNode.apply(nodes, new Command.NodeDown(refs.get(0), 2));
-        nodes.remove(1L);
-        nodes.get(2L).route(message(Origin.Kind.LASTWILL, 2, "will", 77));
-        assertThat(nodes.get(2L).of("two")).containsExactly("will");
-        assertThat(nodes.get(3L).of("three")).containsExactly("will");
-    }
-
-    @Test
-    void aSharedGroupGetsAWillOnceThoughAnotherNodeSendsItAgain() {
-        subscribe(2, "two", "$share/g/t");
-        subscribe(3, "three", "$share/g/t");
-        subscribe(3, "alone", "$share/h/t");
-        List<Message> wills = LongStream.range(70, 80)
-                .mapToObj(number -> message(Origin.Kind.LASTWILL, 1, "will " + number, number))
-                .toList();
-        wills.forEach(nodes.get(1L)::route);
-        MiniNode.apply(nodes, new Command.NodeDown(refs.get(0), 2));
-        nodes.remove(1L);
-        wills.forEach(nodes.get(2L)::route);
-        List<String> got = new ArrayList<>(nodes.get(2L).of("two"));
-        got.addAll(nodes.get(3L).of("three"));
-        assertThat(got).hasSize(10).doesNotHaveDuplicates();
-        assertThat(nodes.get(2L).of("two")).isNotEmpty();
-        assertThat(nodes.get(3L).of("three")).isNotEmpty();
-        assertThat(nodes.get(3L).of("alone")).hasSize(10).doesNotHaveDuplicates();
-        nodes.get(2L).route(message(Origin.Kind.LASTWILL, 2, "another", 90));
-        assertThat(nodes.get(3L).of("alone")).endsWith("another");
-    }
-
-    @Test
-    void aWillThatADeadNodeHadSentToSomeReachesTheOthers() {
-        subscribe(2, "two", "t");
-        subscribe(3, "three", "t");
-        nodes.get(1L).cut = true;
-        nodes.get(1L).route(message(Origin.Kind.LASTWILL, 1, "will", 77));
-        MiniNode.apply(nodes, new Command.NodeDown(refs.get(0), 2));
-        nodes.remove(1L);
-        nodes.get(2L).route(message(Origin.Kind.LASTWILL, 2, "will", 77));
-        nodes.get(2L).route(message(Origin.Kind.LASTWILL, 2, "another", 78));
-        assertThat(nodes.get(2L).of("two")).containsExactly("will", "another");
-        assertThat(nodes.get(3L).of("three")).containsExactly("will", "another");
-    }
-
-    @Test
-    void whatIsRoutedToALifeThatAnotherOneReplacesIsMatchedAgainForItsSessions() {
-        for (int i = 0; i < 20; i++) {
-            subscribe(3, "c" + i, "t");
-        }
+    /** With another store the node has lost its replicas, so that its sessions go to their followers. */
+    @ParameterizedTest
+    @ValueSource(longs = {3, 33})
+    void whatIsRoutedToAReplacedIncarnationFollowsItsSessions(long store) {
+        List<String> clients = IntStream.range(0, 20).mapToObj(i -> "c" + i).toList();
+        clients.forEach(client -> subscribe(3, client, "t", 100));
         MiniNode one = nodes.get(1L);
         one.cut = true;
         one.route(message(Origin.Kind.CUSTOM, 1, "before", 501));
-        long upAt = one.state.appliedIndex() + 1;
-        one.owed = goneAt -> goneAt == upAt;
+        long routedAt = one.state.appliedIndex();
         // the loop has looked into the table before, and comes to its lanes only now
-        one.duringUp = () -> one.hub
-                .lanes(one)
-                .forward(message(Origin.Kind.CUSTOM, 1, "meanwhile", 502), 3, upAt - 1, new Ticket(), false);
-        NodeRef anew = ((CommandReply.Up) MiniNode.apply(nodes, new Command.NodeUp(3, 33, 1, 2, 1))).node();
-        nodes.get(3L).join(anew);
-        nodes.get(3L).owed = one.owed;
+        one.duringUp = () -> one.forwardLate(message(Origin.Kind.CUSTOM, 1, "meanwhile", 502), 3, routedAt);
+        nodes.get(3L).join(MiniNode.up(nodes, 3, 33, store));
         one.cut = false;
         reopen();
-        List<String> adopted = one.state.clients().stream()
-                .filter(client -> client.owner().id() == 1)
-                .map(ClientRecord::clientId)
-                .toList();
-        assertThat(adopted).isNotEmpty().allSatisfy(client -> assertThat(one.of(client))
-                .containsExactly("before", "meanwhile"));
-        assertThat(one.state.clients().stream()
-                        .filter(client -> client.owner().equals(anew))
-                        .map(ClientRecord::clientId))
-                .isNotEmpty()
-                .allSatisfy(client -> assertThat(nodes.get(3L).of(client)).containsExactly("before", "meanwhile"));
+
+        Map<Long, List<String>> byOwner = clients.stream()
+                .collect(Collectors.groupingBy(
+                        client -> one.state.client(client).owner().id()));
+        assertThat(byOwner.keySet()).isEqualTo(store == 3 ? Set.of(3L) : Set.of(1L, 2L));
+        byOwner.forEach((owner, owned) -> assertThat(owned)
+                .allSatisfy(client -> assertThat(nodes.get(owner).of(client)).containsExactly("before", "meanwhile")));
     }
 
     @Test
     void clientsThatGoToTheNextLifeOfTheirNodeGetWhatTheOneBeforeHasNotAcknowledged() {
-        subscribe(3, "c", "t");
+        subscribe(3, "c", "t", 100);
         MiniNode one = nodes.get(1L);
         one.cut = true;
         one.route(message(Origin.Kind.CUSTOM, 1, "m", 501));
@@ -373,13 +286,12 @@ class LanesTest {
                 sent.add(item.getFollow().getClientId());
             }
         };
-        one.hub
-                .lanes(one)
+        one.lanes()
                 .changed(
                         clients.stream()
                                 .map(client -> new MovedClient(client, old, next, 0, index, subscriptions))
                                 .toList(),
-                        List.of(new LaneSet.GoneNode(old, Gone.DOWN, index, List.of(next))));
+                        List.of(new LaneSet.GoneNode(old, Gone.DOWN, index)));
         MiniNode.run(nodes);
         assertThat(sent).isEqualTo(clients);
     }

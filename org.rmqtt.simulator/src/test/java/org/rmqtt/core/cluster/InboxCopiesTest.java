@@ -1,40 +1,21 @@
 package org.rmqtt.core.cluster;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.peer.Streams;
-import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InboxPlace;
 
 /** What sessions hold is on two nodes, and comes from any one of them. */
 class InboxCopiesTest {
     private final TestCluster nodes = new TestCluster(3);
-
-    @BeforeEach
-    void keepCopies() {
-        nodes.keepCopies();
-    }
-
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
 
     private void connect(long node) {
         TestCluster.CLIENTS.forEach(client -> nodes.connect(client, node));
@@ -42,12 +23,7 @@ class InboxCopiesTest {
     }
 
     private void awaitCopies() {
-        TestCluster.CLIENTS.forEach(client -> until(client + " has two copies", () -> {
-            InboxPlace place = nodes.client(client).inbox();
-            return place.copies().size() == 2
-                    && place.copies().contains(nodes.client(client).owner().id());
-        }));
-        nodes.hop();
+        nodes.awaitReplicas(TestCluster.CLIENTS);
     }
 
     @Test
@@ -74,8 +50,7 @@ class InboxCopiesTest {
         nodes.kill(3);
         nodes.apply(new Command.NodeDown(owner, 1));
         nodes.route("2");
-        TestCluster.CLIENTS.forEach(
-                client -> nodes.awaitHeld(client, nodes.client(client).owner().id(), "1", "2"));
+        TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, nodes.owner(client), "1", "2"));
     }
 
     @Test
@@ -89,26 +64,25 @@ class InboxCopiesTest {
             nodes.apply(nodes.claim("c0", 2 + move % 2));
             nodes.hop();
         }
-        assertThat(Streams.of(nodes.node(1).cluster.hub).toCompletableFuture().join().stream()
+        assertThat(nodes.await(Streams.of(nodes.node(1).cluster.hub)).stream()
                         .mapToLong(lane -> lane.to().messages() + lane.to().waiting())
                         .sum())
                 .as("with the few questions about copies")
                 .isBetween(1L + moves, 4L * moves);
-        nodes.net().mend(1, 2);
-        nodes.net().mend(1, 3);
+        nodes.net().reconnect(1, 2);
+        nodes.net().reconnect(1, 3);
         nodes.awaitHeld("c0", 3, "1");
     }
 
     @Test
     void aSessionTakesNothingMoreThoughItsLoopHasNotHeardOfTheMove() {
         connect(3);
-        Session session = nodes.node(3).cluster.parts.registry().get("c0");
-        CountDownLatch busy = TestNet.block(session.loop());
+        Session session = nodes.node(3).session("c0");
+        assertThat(session.takes(Long.MAX_VALUE)).isTrue();
+        nodes.node(3).loop().thread().setStalled(true);
         nodes.net().commit(nodes.claim("c0", 2));
         nodes.net().awaitApplied();
-        boolean takes = session.transfer().takes(Long.MAX_VALUE);
-        busy.countDown();
-        assertThat(takes).isFalse();
+        assertThat(session.takes(Long.MAX_VALUE)).isFalse();
     }
 
     @Test
@@ -127,12 +101,12 @@ class InboxCopiesTest {
         connect(3);
         nodes.route("1");
         nodes.net().cut(2, 3);
-        nodes.before(command -> command instanceof Command.Claim ? keptBy3("c0") : null);
+        nodes.net().before(command -> command instanceof Command.Claim ? keptBy3("c0") : null);
         // or the new primary may have named other copies before they are looked at
         nodes.net().hold(2);
         nodes.apply(nodes.claim("c0", 2));
         assertThat(nodes.client("c0").inbox().copies()).containsExactly(3L);
-        nodes.net().goOn(2);
+        nodes.net().release(2);
         nodes.route("2");
         nodes.awaitHeld("c0", 2, "1", "2");
     }
@@ -145,52 +119,42 @@ class InboxCopiesTest {
 
     @Test
     void whatIsPublishedWhileANodeComesBackIsThere() {
-        MemoryJournal disk = new MemoryJournal(Runnable::run);
+        TestDisk disk = nodes.newDisk();
         nodes.node(1).use(disk);
         connect(1);
         nodes.route(2, "1");
         NodeRef before = nodes.ref(1);
         nodes.kill(1);
-        CountDownLatch goOn = new CountDownLatch(1);
-        nodes.behind(command -> {
+
+        nodes.net().behind(command -> {
             if (command instanceof Command.NodeUp) {
                 // it goes on only when its loop has come round
-                nodes.node(1).loop().execute(() -> await(goOn));
+                nodes.node(1).loop().thread().setStalled(true);
             }
             return null;
         });
-        CompletableFuture<Void> back =
-                CompletableFuture.runAsync(() -> nodes.restart(1, fresh -> fresh.use(disk.crash())));
-        until(
+        nodes.beginRestart(1, fresh -> fresh.use(disk.crash()));
+        nodes.until(
                 "the others know that it is back",
-                () -> nodes.ownerSeenBy(2, "c0").id() == 1
-                        && !nodes.ownerSeenBy(2, "c0").equals(before));
+                () -> nodes.owner("c0") == 1 && !nodes.client("c0").owner().equals(before));
         CompletableFuture<Void> accepted = nodes.node(2).publish(TestCluster.message("2"));
         nodes.node(2).settle();
         long then = nodes.node(2).cluster.replica.applied();
         nodes.net().commit(new Command.SetLevel(3));
-        until("the log has gone on", () -> nodes.node(2).cluster.replica.applied() > then);
-        goOn.countDown();
-        back.join();
-        until("the message is accepted", accepted::isDone);
-        TestCluster.CLIENTS.forEach(
-                client -> nodes.awaitHeld(client, nodes.client(client).owner().id(), "1", "2"));
+        nodes.until("the log has gone on", () -> nodes.node(2).cluster.replica.applied() > then);
+        assertThat(nodes.ref(1)).as("it is still joining").isNull();
+        nodes.node(1).loop().thread().setStalled(false);
+        nodes.awaitMember(1);
+        nodes.until("the message is accepted", accepted::isDone);
+        TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, nodes.owner(client), "1", "2"));
     }
 
     @Test
     void aWillThatADeadNodeSentButCouldNotKeepComesToItsSessions() {
         nodes.connect("here", 1);
         nodes.connect("there", 2);
-        Message will = new Message(
-                "t",
-                "will".getBytes(UTF_8),
-                QoS.AT_LEAST_ONCE,
-                false,
-                MessageProperties.NONE,
-                new Origin(Origin.Kind.LASTWILL, 3, "p", null, null),
-                1,
-                77);
-        nodes.node(3).route(will);
+        Message will = TestCluster.message("will", QoS.AT_LEAST_ONCE, Origin.Kind.LASTWILL, 77);
+        nodes.node(3).publish(will);
         nodes.awaitHeld("here", 1, "will");
         nodes.awaitHeld("there", 2, "will");
         // these have not had it, as if the disk of their node were full
@@ -198,20 +162,12 @@ class InboxCopiesTest {
         NodeRef owner = nodes.ref(3);
         nodes.kill(3);
         nodes.apply(new Command.NodeDown(owner, 1));
-        nodes.node(1).route(will);
+        nodes.node(1).publish(will);
         nodes.route("then");
         assertThat(nodes.ownedBy(1)).isNotEmpty().allSatisfy(client -> nodes.awaitHeld(client, 1, "will", "then"));
         assertThat(nodes.ownedBy(2)).isNotEmpty().allSatisfy(client -> nodes.awaitHeld(client, 2, "will", "then"));
         nodes.awaitHeld("here", 1, "then");
         nodes.awaitHeld("there", 2, "then");
-    }
-
-    private static void await(CountDownLatch latch) {
-        try {
-            latch.await();
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Test
@@ -253,8 +209,8 @@ class InboxCopiesTest {
             CompletableFuture<Void> b = nodes.node(from).publish(TestCluster.message("b" + i));
             CompletableFuture<Void> c = nodes.node(1).publish(TestCluster.message("c" + i));
             nodes.apply(nodes.claim("c0", to));
-            until("all is accepted " + i, () -> a.isDone() && b.isDone() && c.isDone());
-            until("c0 is complete", () -> !nodes.node(to).isAwaited("c0"));
+            nodes.until("all is accepted " + i, () -> a.isDone() && b.isDone() && c.isDone());
+            nodes.until("c0 is complete", () -> !nodes.node(to).isAwaited("c0"));
             nodes.hop();
             assertThat(nodes.node(to).take("c0")).as("round " + i).contains("a" + i, "b" + i, "c" + i);
         }
@@ -266,11 +222,11 @@ class InboxCopiesTest {
         nodes.route("1");
         nodes.node(3).leave(false);
         nodes.route(3, "2");
-        nodes.rejoin(3);
+        nodes.join(3);
         awaitCopies();
         CompletableFuture<Void> near = nodes.node(3).publish(TestCluster.message("3"));
         CompletableFuture<Void> far = nodes.node(1).publish(TestCluster.message("4"));
-        until("all is accepted", () -> near.isDone() && far.isDone());
+        nodes.until("all is accepted", () -> near.isDone() && far.isDone());
         TestCluster.CLIENTS.forEach(
                 client -> assertThat(nodes.node(3).take(client)).contains("1", "2", "3", "4"));
     }
@@ -279,18 +235,17 @@ class InboxCopiesTest {
     void whatWaitsAtANodeThatIsDeclaredDownGoesToWhereItsSessionsAre() {
         connect(3);
         CompletableFuture<Void> first = nodes.node(1).publish(TestCluster.message("1"));
-        until("the first message is accepted", first::isDone);
+        nodes.until("the first message is accepted", first::isDone);
         NodeRef before = nodes.ref(3);
         nodes.kill(3);
         CompletableFuture<Void> accepted = nodes.node(3).publish(TestCluster.message("2"));
         nodes.apply(new Command.NodeDown(before, 1));
-        nodes.net().beginToRevive(3);
         nodes.net().revive(3);
-        until("it is a member again", () -> nodes.ref(3) != null && !before.equals(nodes.ref(3)));
-        until("the message is accepted", accepted::isDone);
+        nodes.awaitReturn(before);
+        nodes.until("the message is accepted", accepted::isDone);
         TestCluster.CLIENTS.forEach(client -> {
-            long node = nodes.client(client).owner().id();
-            until(client + " is complete", () -> !nodes.node(node).isAwaited(client));
+            long node = nodes.owner(client);
+            nodes.until(client + " is complete", () -> !nodes.node(node).isAwaited(client));
             assertThat(nodes.node(node).take(client)).as(client).contains("1", "2");
         });
     }
@@ -303,15 +258,14 @@ class InboxCopiesTest {
             nodes.route("before " + node);
             nodes.node(node).leave(false);
             CompletableFuture<Void> accepted = nodes.node(node).publish(TestCluster.message("alone"));
-            until("node " + node + " accepts it", accepted::isDone);
+            nodes.until("node " + node + " accepts it", accepted::isDone);
         }
     }
 
-    private static void clientsLeaveNode1(TestCluster nodes) {
+    private void clientsLeaveNode1() {
         for (String client : TestCluster.CLIENTS) {
             nodes.node(1).clientLeaves(client);
-            nodes.apply(new Command.Disconnected(
-                    nodes.ref(1), client, nodes.client(client).epoch(), BrokerState.NEVER_EXPIRES, false, 1));
+            nodes.disconnect(client);
         }
     }
 
@@ -319,7 +273,7 @@ class InboxCopiesTest {
     void nodesThatLeaveOneRightAfterTheOtherLeaveTheirSessionsWhole() {
         TestCluster.CLIENTS.forEach(client -> nodes.connect(client, 1));
         nodes.route("1");
-        clientsLeaveNode1(nodes);
+        clientsLeaveNode1();
         nodes.node(1).leave(false);
         nodes.node(2).leave(false);
         nodes.route(3, "2");
@@ -328,20 +282,15 @@ class InboxCopiesTest {
 
     @Test
     void aNodeThatLeavesWhenCopiesHaveJustBegunLeavesItsSessionsWhole() {
-        for (int round = 0; round < 5; round++) {
-            try (TestCluster fresh = new TestCluster(3)) {
-                TestCluster.CLIENTS.forEach(client -> fresh.connect(client, 1));
-                fresh.route("1");
-                clientsLeaveNode1(fresh);
-                fresh.keepCopies();
-                fresh.node(1).leave(false);
-                TestCluster.CLIENTS.forEach(client -> {
-                    long owner = fresh.node(2).cluster.replica.with(state -> state.client(client)
-                            .owner()
-                            .id());
-                    fresh.awaitHeld(client, owner, "1");
-                });
-            }
-        }
+        TestCluster.CLIENTS.forEach(client -> nodes.connect(client, 1));
+        nodes.node(1).leave(false);
+        nodes.route("1");
+        // the sessions that a node imports have no follower at first
+        nodes.net().connect(1);
+        TestScheduler.runUntil(nodes.scheduler, "node 1 is a member", () -> nodes.ref(1) != null);
+        assertThat(nodes.client("c0").inbox().copies()).containsExactly(1L);
+        nodes.node(1).leave(true);
+        assertThat(nodes.ownedBy(1)).isEmpty();
+        TestCluster.CLIENTS.forEach(client -> nodes.awaitHeld(client, nodes.owner(client), "1"));
     }
 }

@@ -3,7 +3,6 @@ package org.rmqtt.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
@@ -16,11 +15,6 @@ class WillOrderTest {
 
     private final TestCluster nodes = new TestCluster(3);
 
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
-
     private Command.Claim claim(long node, long connection) {
         Will will = new Will("t", new byte[] {'w'}, QoS.AT_MOST_ONCE, false, 0, MessageProperties.NONE);
         return new Command.Claim(nodes.ref(node), "mortal", connection, true, 0, will, 100, 1);
@@ -30,9 +24,8 @@ class WillOrderTest {
         CompletableFuture<Void> goesOn = new CompletableFuture<>();
         TestNode at = nodes.node(node);
         long epoch = at.cluster.replica.client("mortal").epoch();
-        at.loop()
-                .execute(() ->
-                        at.wills.whenPublished("mortal", epoch, at.loop(), limitMillis, () -> goesOn.complete(null)));
+        at.loop().execute(() -> at.wills()
+                .whenPublished("mortal", epoch, at.loop(), limitMillis, () -> goesOn.complete(null)));
         at.settle();
         return goesOn;
     }
@@ -41,13 +34,13 @@ class WillOrderTest {
     void aWillIsOwedUntilTheNodesOfItsSubscribersHaveIt() {
         nodes.connect("subscriber", 2);
         nodes.apply(claim(1, 1));
-        nodes.net().place(1).unreachable.add(2L);
+        nodes.net().mute(1, 2);
         nodes.apply(claim(3, 2));
         CompletableFuture<Void> back = back(3, LONG);
         nodes.settle();
         assertThat(back).isNotDone();
         nodes.net().place(1).unreachable.remove(2L);
-        back.join();
+        nodes.await(back);
         nodes.awaitHeld("subscriber", 2, "w");
     }
 
@@ -57,7 +50,7 @@ class WillOrderTest {
         nodes.kill(1);
         nodes.apply(claim(3, 2));
         assertThat(back(3, LONG)).isNotDone();
-        back(3, 1).join();
+        nodes.await(back(3, 1));
     }
 
     @Test
@@ -70,7 +63,7 @@ class WillOrderTest {
         CompletableFuture<Void> back = back(3, LONG);
         assertThat(back).isNotDone();
         nodes.apply(new Command.NodeDown(dead, 1));
-        back.join();
+        nodes.await(back);
         nodes.awaitHeld("subscriber", 2, "w");
     }
 

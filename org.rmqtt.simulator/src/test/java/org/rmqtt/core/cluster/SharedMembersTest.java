@@ -1,22 +1,17 @@
 package org.rmqtt.core.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.rmqtt.test.support.Await.until;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
-import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.state.Command;
@@ -25,21 +20,13 @@ import org.rmqtt.core.state.Command;
 class SharedMembersTest {
     private final TestCluster nodes = new TestCluster(3);
 
-    @AfterEach
-    void close() {
-        nodes.close();
-    }
-
     private void join(String client, long node) {
         join(client, node, QoS.AT_LEAST_ONCE);
     }
 
     private void join(String client, long node, QoS qos) {
         nodes.apply(nodes.claim(client, node));
-        Command.Filter filter =
-                new Command.Filter(TopicFilter.parse("$share/g/t").orElseThrow(), SubscriptionOptions.of(qos));
-        long epoch = nodes.client(client).epoch();
-        nodes.apply(new Command.Subscribe(nodes.ref(node), client, epoch, 1, List.of(filter), false));
+        nodes.subscribe(client, "$share/g/t", qos);
     }
 
     @Test
@@ -58,7 +45,7 @@ class SharedMembersTest {
         nodes.route("1");
         nodes.route("2");
         nodes.apply(nodes.claim("first", 3));
-        until("it has moved", () -> !nodes.node(3).isAwaited("first"));
+        nodes.until("it has moved", () -> !nodes.node(3).isAwaited("first"));
         join("second", 1);
         nodes.node(1).terminate("first");
         nodes.awaitHeld("second", 1, "1", "2");
@@ -66,11 +53,10 @@ class SharedMembersTest {
 
     @Test
     void aRepeatOfAQoS2MessageGoesToTheSameMember() {
-        nodes.keepCopies();
         List<String> members = TestCluster.CLIENTS.subList(0, 4);
         members.forEach(client -> join(client, 1 + members.indexOf(client) % 3, QoS.EXACTLY_ONCE));
-        members.forEach(client -> until(client + " has its session", () -> {
-            long owner = nodes.client(client).owner().id();
+        members.forEach(client -> nodes.until(client + " has its session", () -> {
+            long owner = nodes.owner(client);
             return !nodes.node(owner).isAwaited(client);
         }));
         nodes.hop();
@@ -78,13 +64,12 @@ class SharedMembersTest {
             Message message = once(i);
             List<SharedPick> picked = nodes.node(1).pick(message);
             nodes.hop();
-            nodes.node(2).offer(message, picked);
+            nodes.node(2).repeat(message, picked);
         }
         nodes.hop();
         List<String> all = new ArrayList<>();
-        until("all have come", () -> {
-            members.forEach(client ->
-                    all.addAll(nodes.node(nodes.client(client).owner().id()).take(client)));
+        nodes.until("all have come", () -> {
+            members.forEach(client -> all.addAll(nodes.node(nodes.owner(client)).take(client)));
             return all.size() >= 20;
         });
         assertThat(all)
@@ -93,49 +78,39 @@ class SharedMembersTest {
     }
 
     private static Message once(int number) {
-        return new Message(
-                "t",
-                ("" + number).getBytes(),
-                QoS.EXACTLY_ONCE,
-                false,
-                MessageProperties.NONE,
-                new Origin(Origin.Kind.CUSTOM, 1, "p", null, null),
-                1,
-                77L << MessageNumbers.ROW_BITS | number);
+        return TestCluster.message(
+                "" + number, QoS.EXACTLY_ONCE, Origin.Kind.CUSTOM, 77L << MessageNumbers.ROW_BITS | number);
     }
 
     private void awaitSession(String client) {
-        until(
-                client + " has its session",
-                () -> !nodes.node(nodes.client(client).owner().id()).isAwaited(client));
+        nodes.until(client + " has its session", () -> !nodes.node(nodes.owner(client))
+                .isAwaited(client));
     }
 
     @ParameterizedTest
     @CsvSource({"1, true", "2, false", "3, true"})
     void whatComesToANodeThatStandsStillFollowsItsMember(long last, boolean readsFirst) {
-        nodes.keepCopies();
         join("first", 3, QoS.EXACTLY_ONCE);
         awaitSession("first");
         nodes.hop();
-        Runnable wake = nodes.net().freeze(3);
+        nodes.net().pause(3);
         CompletableFuture<Void> early = nodes.node(1).publish(once(1));
         nodes.apply(nodes.claim("first", 2));
         awaitSession("first");
         CompletableFuture<Void> late = nodes.node(1).publish(once(2));
-        until("the second message is taken", late::isDone);
+        nodes.until("the second message is taken", late::isDone);
         if (last != 2) {
             nodes.apply(nodes.claim("first", last));
         }
-        nodes.net().wake(3, wake, readsFirst);
+        nodes.net().resume(3, readsFirst);
         awaitSession("first");
-        until("the first message is taken", early::isDone);
+        nodes.until("the first message is taken", early::isDone);
         nodes.hop();
         assertThat(nodes.node(last).take("first")).containsExactlyInAnyOrder("1", "2");
     }
 
     @Test
     void whatANodeHoldsThatHasNotGotTheSessionFollowsItsMember() {
-        nodes.keepCopies();
         join("first", 3, QoS.EXACTLY_ONCE);
         awaitSession("first");
         nodes.hop();
@@ -149,23 +124,19 @@ class SharedMembersTest {
         nodes.apply(nodes.claim("first", copies.get(1)));
         nodes.net().place(other).unreachable.clear();
         awaitSession("first");
-        until("the message is taken", taken::isDone);
+        nodes.until("the message is taken", taken::isDone);
         nodes.hop();
         assertThat(nodes.node(copies.get(1)).take("first")).containsExactly("1");
     }
 
     @Test
     void aRepeatByTheGroupTakesNothingFromAnotherSubscription() {
-        nodes.keepCopies();
         join("first", 1, QoS.EXACTLY_ONCE);
         awaitSession("first");
         List<SharedPick> picked = nodes.node(1).pick(once(1));
-        nodes.node(1).offer(once(1), picked);
+        nodes.node(1).repeat(once(1), picked);
         nodes.hop();
-        Command.Filter filter =
-                new Command.Filter(TopicFilter.parse("t").orElseThrow(), SubscriptionOptions.of(QoS.EXACTLY_ONCE));
-        long epoch = nodes.client("first").epoch();
-        nodes.apply(new Command.Subscribe(nodes.ref(1), "first", epoch, 2, List.of(filter), false));
+        nodes.subscribe("first", "t", QoS.EXACTLY_ONCE);
         nodes.node(1).pick(once(1));
         nodes.hop();
         assertThat(nodes.node(1).take("first")).containsExactly("1", "1");
@@ -173,7 +144,7 @@ class SharedMembersTest {
 
     @Test
     void whenANodeDiesAMemberAtAnotherOneGetsThem() {
-        join("first", 2);
+        nodes.connectClean("first", 2, "$share/g/t");
         nodes.route("1");
         nodes.route("2");
         join("second", 3);

@@ -1,0 +1,66 @@
+package org.rmqtt.core.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.Subscription;
+
+/** Nodes raise the state level of a new or an old log while they join. */
+class StateLevelTest {
+    private static final int OLD_MAX_LEVEL = 2;
+
+    private final TestCluster nodes = TestCluster.unjoined(3);
+
+    private void startTogether() {
+        nodes.all().forEach(node -> nodes.net().connect(node.id));
+        TestScheduler.runUntil(nodes.scheduler, "a node is a member", () -> nodes.all().stream()
+                .anyMatch(node -> node.cluster.isMember()));
+        assertThat(nodes.net().committed.level())
+                .as("when the first node accepts clients")
+                .isEqualTo(3);
+        nodes.all().forEach(node -> nodes.awaitMember(node.id));
+    }
+
+    @Test
+    void aNewClusterIsAtLevel3BeforeItsFirstClient() {
+        startTogether();
+        nodes.apply(nodes.claim("first", 2));
+        assertThat(nodes.client("first").inbox().copies()).hasSize(2).contains(2L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void nodesThatRestartTogetherTakeOverALogOfAnOldLevel(int level) {
+        nodes.all().forEach(node -> nodes.apply(new Command.NodeUp(node.id, node.id, 1, OLD_MAX_LEVEL, 1)));
+        nodes.apply(new Command.SetLevel(level));
+        List<NodeRef> old = nodes.net().committed.with(BrokerState::nodes);
+        for (int i = 0; i < TestCluster.CLIENTS.size(); i++) {
+            String client = TestCluster.CLIENTS.get(i);
+            nodes.apply(
+                    new Command.Claim(old.get(i % 3), client, i + 1, false, BrokerState.NEVER_EXPIRES, null, 100, 1));
+            nodes.subscribe(client, "t", QoS.AT_LEAST_ONCE);
+            if (i % 2 == 0) {
+                nodes.disconnect(client);
+            }
+        }
+        assertThat(nodes.net().committed.level()).isEqualTo(level);
+
+        startTogether();
+
+        nodes.awaitReplicas(TestCluster.CLIENTS);
+        nodes.await(nodes.node(2).publish(TestCluster.message("after the upgrade")));
+        for (String client : TestCluster.CLIENTS) {
+            assertThat(nodes.client(client).subscriptions())
+                    .extracting(Subscription::text)
+                    .containsExactly("t");
+            nodes.awaitHeld(client, nodes.owner(client), "after the upgrade");
+        }
+    }
+}
