@@ -61,7 +61,7 @@ final class ConnectFlow {
     private Session claimed;
     private SubscriptionCheck inherited;
     private boolean arrivalAwaited;
-    private long generation;
+    private volatile int generation;
     private boolean closed;
     private boolean claimedAgain;
     private boolean settled;
@@ -291,8 +291,18 @@ final class ConnectFlow {
                 client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes());
         SessionLoop loop = connection.loop();
-        generation = services.log().generation();
-        services.log().submit(command, reply -> loop.execute(() -> onClaimReply(reply)));
+        services.log().submit(command, new ReplyHandler() {
+            @Override
+            public void onReply(CommandReply reply) {
+                loop.execute(() -> onClaimReply(reply));
+            }
+
+            // a claim that has waited for the next log is valid there, and must not be made twice
+            @Override
+            public void onSubmitted(int itsGeneration) {
+                generation = itsGeneration;
+            }
+        });
     }
 
     private void onClaimReply(CommandReply reply) {

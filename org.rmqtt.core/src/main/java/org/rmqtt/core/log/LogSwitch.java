@@ -83,9 +83,17 @@ public final class LogSwitch implements StateLog {
 
     private ReplyHandler measured(ReplyHandler reply) {
         long start = env.nanoTime();
-        return answer -> {
-            commitLatency.record(env.nanoTime() - start);
-            reply.onReply(answer);
+        return new ReplyHandler() {
+            @Override
+            public void onReply(CommandReply answer) {
+                commitLatency.record(env.nanoTime() - start);
+                reply.onReply(answer);
+            }
+
+            @Override
+            public void onSubmitted(int itsGeneration) {
+                reply.onSubmitted(itsGeneration);
+            }
         };
     }
 
@@ -99,6 +107,7 @@ public final class LogSwitch implements StateLog {
     }
 
     private void submitTo(StateLog current, Command command, ReplyHandler reply) {
+        reply.onSubmitted(generation);
         NodeRef now = node;
         if (!(command instanceof Command.FromNode fromNode)) {
             // what is said of nodes was said to another log: this one has a node of the same name, and maybe number

@@ -10,4 +10,7 @@ public interface ReplyHandler {
 
     /** The reply. */
     void onReply(CommandReply reply);
+
+    /** The command is being passed to the log of this {@linkplain LogSwitch#generation generation}; the last call counts. */
+    default void onSubmitted(int generation) {}
 }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -41,6 +42,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private static final Logger LOG = LoggerFactory.getLogger(StateReplica.class);
     private static final StateObserver NOBODY = new StateObserver() {};
     private static final int MAX_TRIES = 3;
+    private static final long CATCH_UP_MILLIS = 10_000;
     private static final int MAX_REPEATED = 10_000;
 
     /** The least time between two complaints about the clock: one minute. */
@@ -255,6 +257,7 @@ public final class StateReplica implements StateMachine, StateLog {
     public void restore(InputStream in) throws IOException {
         BrokerState restored = BrokerState.read(in, NOBODY);
         List<Pending> lost;
+        long appliedBefore = applied;
         synchronized (lock) {
             bookmark.set("");
             BrokerState before = state;
@@ -265,11 +268,30 @@ public final class StateReplica implements StateMachine, StateLog {
             if (watcher != null) {
                 watcher.replaced(before, restored);
             }
-            lost = new ArrayList<>(pending.values());
-            pending.clear();
+            lost = pending.keySet().stream()
+                    .sorted()
+                    .map(pending::remove)
+                    .filter(Objects::nonNull)
+                    .toList();
         }
-        // what was applied inside the snapshot has no reply here; every command may be submitted again
-        lost.forEach(waiting -> submit(waiting.command(), waiting.reply()));
+        // what was applied inside the snapshot has no reply here, and is submitted again
+        for (Pending waiting : lost) {
+            if (waiting.command() instanceof Command.Claim claim && mayBeOvertaken(claim, appliedBefore)) {
+                waiting.reply().onReply(new CommandReply.Refused(Reason.UNAVAILABLE));
+            } else {
+                submit(waiting.command(), waiting.reply());
+            }
+        }
+    }
+
+    /** Whether another connection of the client has been granted a claim after an index. */
+    private boolean mayBeOvertaken(Command.Claim claim, long index) {
+        ClientRecord client = state.client(claim.clientId());
+        return client != null
+                && client.epoch() > index
+                && (!client.isOnline()
+                        || client.connectionId() != claim.connectionId()
+                        || !client.owner().equals(claim.origin()));
     }
 
     @Override
@@ -345,7 +367,11 @@ public final class StateReplica implements StateMachine, StateLog {
         boolean isOutdated = failed.command() instanceof Command.NodeDown;
         if (failure == Failure.UNKNOWN && failed.tries() < MAX_TRIES && !isOutdated) {
             pending.put(number, new Pending(failed.command(), failed.bytes(), failed.reply(), failed.tries() + 1));
-            send(number, failed.bytes());
+            if (failed.command() instanceof Command.Claim) {
+                resendClaim(number, failed.bytes());
+            } else {
+                send(number, failed.bytes());
+            }
             return;
         }
         if (!LocalLog.mayBeRefused(failed.command())) {
@@ -353,6 +379,31 @@ public final class StateReplica implements StateMachine, StateLog {
         }
         Reason reason = failure == Failure.BUSY ? Reason.BUSY : Reason.UNAVAILABLE;
         failed.reply().onReply(new CommandReply.Refused(reason));
+    }
+
+    /**
+     * A claim that is applied again after a later one would take the session back, and publish its will twice. So it is sent again
+     * only when this node has caught up and has not seen it.
+     */
+    private void resendClaim(long number, byte[] bytes) {
+        CommandLog current = log;
+        if (current == null) {
+            fail(number, Failure.UNAVAILABLE);
+            return;
+        }
+        env.withTimeout(
+                        current.barrier()
+                                .handle((reached, failure) -> failure == null)
+                                .toCompletableFuture(),
+                        false,
+                        CATCH_UP_MILLIS)
+                .thenAccept(isCaughtUp -> {
+                    if (!isCaughtUp) {
+                        fail(number, Failure.UNAVAILABLE);
+                    } else if (pending.containsKey(number)) {
+                        send(number, bytes);
+                    }
+                });
     }
 
     /** Takes back what waits for a reply, in the order of the submits; it may be applied all the same. */
