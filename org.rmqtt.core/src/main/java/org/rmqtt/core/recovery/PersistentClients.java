@@ -206,11 +206,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
             if (owed.isWill()) {
                 long record = earlier.useWill(owed.will());
                 long number = earlier.messageNumberOf(owed.will());
-                wills.put(
-                        owed.number(),
-                        record == 0
-                                ? append(owed, newWillNumber())
-                                : new StoredWill(record, number == 0 ? newWillNumber() : number));
+                wills.put(owed.number(), record == 0 ? append(owed, newWillNumber()) : new StoredWill(record, number));
             }
         }
         alone.clients().forEach(this::addOrGoOn);

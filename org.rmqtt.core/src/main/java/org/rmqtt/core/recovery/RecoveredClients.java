@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -84,7 +85,12 @@ final class RecoveredClients {
     private void will(long number, KeptWillProto proto) {
         Will will = WireMessages.decode(proto.getWill());
         willNumbers.put(will, number);
-        messageNumbers.put(will, proto.getNumber());
+        // release b10a2f72 stored no number; every process that finds such a record must derive the same one
+        messageNumbers.put(
+                will,
+                proto.getNumber() != 0
+                        ? proto.getNumber()
+                        : MessageNumbers.inOwnRow(proto.getDueMillis() ^ number << 42));
         wills.computeIfAbsent(proto.getClientId(), client -> new ArrayList<>(1))
                 .add(new Owed(number, proto.getClientId(), will, proto.getDueMillis(), proto.getPending()));
     }
