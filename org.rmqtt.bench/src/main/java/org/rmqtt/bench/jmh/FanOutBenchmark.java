@@ -86,7 +86,7 @@ public class FanOutBenchmark {
                             false));
         }
         Environment env = SystemEnvironment.INSTANCE;
-        deliveries = new NodeDelivery(env, List.of(loop), new Routing(table), new MemoryBudget(env, Long.MAX_VALUE));
+        deliveries = new NodeDelivery(env, List.of(loop), new Routing(table), new MemoryBudget(env, 1 << 30));
     }
 
     /** Routes one message. */
