@@ -16,6 +16,7 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
 
 /**
@@ -28,10 +29,10 @@ class CrashMomentsTest {
     /** One process of the broker. */
     private static final class Life implements AutoCloseable {
         final NettyLoops loops = new NettyLoops(2, "nio");
-        final Broker broker = new Broker(1, loops);
+        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
 
         Life(Journal journal) throws IOException {
-            broker.keeper().use(journal);
+            broker.journal().use(journal);
         }
 
         TestClient connect(TestClient client, int loop) {
@@ -133,7 +134,7 @@ class CrashMomentsTest {
             life.broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
             late.forEach(
                     text -> life.broker.delayed().add(TestClient.message("t", text, qos, text.hashCode()), 0, null));
-            life.broker.keeper().leave(disk);
+            life.broker.journal().leave(disk);
             disk.writeUntold();
         }
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.test.support.Seeds;
 
@@ -47,12 +48,12 @@ class CrashTest {
     private static final class Life {
         MemoryJournal journal;
         final NettyLoops loops = new NettyLoops(LOOPS, "nio");
-        final Broker broker = new Broker(1, loops);
+        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
 
         Life(MemoryJournal journal, long memory) throws Exception {
             this.journal = journal;
             broker.memory().setLimit(memory);
-            broker.keeper().use(journal);
+            broker.journal().use(journal);
         }
 
         SessionLoop loop(Random random) {
@@ -61,10 +62,10 @@ class CrashTest {
 
         /** The plug-in that has the journal stops and starts. */
         void restartPlugin() throws Exception {
-            broker.keeper().leave(journal);
+            broker.journal().leave(journal);
             journal.write();
             journal = journal.crash();
-            broker.keeper().use(journal);
+            broker.journal().use(journal);
         }
 
         void end() {
@@ -94,7 +95,7 @@ class CrashTest {
         life.journal.setRoom(false);
         publisher.publish("t", "waits", QoS.AT_LEAST_ONCE);
 
-        life.broker.keeper().leave(life.journal);
+        life.broker.journal().leave(life.journal);
 
         until("it is acknowledged, as without a storage", publisher::isQuiet);
         life.end();

@@ -11,12 +11,13 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
 
 /** A packet identifier is free for another message when the broker is sure to remember that, however often the client asks. */
 class ReleaseTest {
     private final NettyLoops loops = new NettyLoops(1, "nio");
-    private final Broker broker = new Broker(1, loops);
+    private final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
     private final MemoryJournal disk = new MemoryJournal();
 
     @AfterEach
@@ -44,7 +45,7 @@ class ReleaseTest {
 
     @Test
     void aClientThatAsksAgainWaitsForTheDiskToo() throws Exception {
-        broker.keeper().use(disk);
+        broker.journal().use(disk);
         TestClient publisher = new TestClient("publisher");
         publisher.connect(broker, loop()).join();
         publisher.publish("two", "one", QoS.EXACTLY_ONCE);
@@ -63,7 +64,7 @@ class ReleaseTest {
     /** The journal may write between any two steps. */
     @Test
     void aCrashMayLeaveAMessageBesideTheRecordThatItsClientHasIt() throws Exception {
-        broker.keeper().use(disk);
+        broker.journal().use(disk);
         TestClient client = new TestClient("client");
         client.connect(broker, loop()).join();
         writeUntil(client.subscribe("two", QoS.EXACTLY_ONCE)::isDone);
@@ -74,8 +75,8 @@ class ReleaseTest {
         disk.writeWithoutDrops();
         MemoryJournal left = disk.crash();
 
-        Broker next = new Broker(1, loops);
-        next.keeper().use(left);
+        Broker next = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        next.journal().use(left);
         assertThat(client.connect(next, loop()).get(1, TimeUnit.MINUTES)).isTrue();
         until("all is finished", () -> {
             left.write();

@@ -65,6 +65,8 @@ final class TestClient {
     private final Set<Integer> received = new HashSet<>();
     private final List<String> taken = new ArrayList<>();
     private final List<String> acknowledged = new ArrayList<>();
+    private final List<String> redelivered = new ArrayList<>();
+    private final List<Integer> released = new ArrayList<>();
 
     private int lastId;
     private boolean isDeaf;
@@ -179,6 +181,16 @@ final class TestClient {
         return List.copyOf(taken);
     }
 
+    /** The messages that have arrived with DUP. */
+    synchronized List<String> redelivered() {
+        return List.copyOf(redelivered);
+    }
+
+    /** The packet identifiers for which PUBREL has arrived. */
+    synchronized List<Integer> released() {
+        return List.copyOf(released);
+    }
+
     /** What the broker has acknowledged. */
     synchronized List<String> acknowledged() {
         return List.copyOf(acknowledged);
@@ -227,13 +239,17 @@ final class TestClient {
             underWay.remove(comp.packetId());
         } else if (packet instanceof PubRel rel) {
             received.remove(rel.packetId());
+            released.add(rel.packetId());
             from.give(new PubComp(rel.packetId()));
         }
     }
 
-    private synchronized void onMessage(Line from, String text, QoS qos, int packetId) {
+    private synchronized void onMessage(Line from, String text, QoS qos, boolean dup, int packetId) {
         if (from != line || isDeaf) {
             return;
+        }
+        if (dup) {
+            redelivered.add(text);
         }
         if (qos == QoS.EXACTLY_ONCE) {
             if (received.add(packetId)) {
@@ -331,7 +347,7 @@ final class TestClient {
                 int packetId,
                 int[] subscriptionIds) {
             String text = new String(message.payload(), StandardCharsets.UTF_8);
-            onMessage(this, text.substring(0, text.indexOf('#')), qos, packetId);
+            onMessage(this, text.substring(0, text.indexOf('#')), qos, dup, packetId);
             return true;
         }
 

@@ -11,6 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 class KeptVerdictsTest {
     @ParameterizedTest
@@ -18,7 +19,8 @@ class KeptVerdictsTest {
     void theyAreBoundedCountWhatGoesAndGiveTheirRoomBack(int bytes) {
         AtomicInteger displaced = new AtomicInteger();
         Semaphore room = new Semaphore(bytes);
-        KeptVerdicts kept = new KeptVerdicts(new KeptVerdicts.Room(room, displaced::incrementAndGet));
+        KeptVerdicts kept =
+                new KeptVerdicts(new KeptVerdicts.Room(SystemEnvironment.INSTANCE, room, displaced::incrementAndGet));
         List<String> topics = IntStream.range(0, 5000).mapToObj(i -> "t/" + i).toList();
         topics.forEach(topic -> kept.put(
                 new Authorization.Request(Authorizer.Action.PUBLISH, topic, QoS.AT_MOST_ONCE, false),

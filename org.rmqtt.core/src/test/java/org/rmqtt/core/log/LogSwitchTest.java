@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -14,7 +15,8 @@ import org.rmqtt.core.state.CommandReply.Reason;
 class LogSwitchTest {
     private final List<Command> submitted = new ArrayList<>();
     private final List<CommandReply> replies = new ArrayList<>();
-    private final LogSwitch log = new LogSwitch((clientId, before) -> before + 100, () -> {}, Histogram.ofTimes());
+    private final LogSwitch log = new LogSwitch(
+            SystemEnvironment.INSTANCE, (clientId, before) -> before + 100, () -> {}, Histogram.ofTimes());
     private final StateLog behind = (command, reply) -> submitted.add(command);
 
     @Test

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
@@ -15,7 +16,7 @@ import org.rmqtt.core.state.Obligation;
 class OpenWillsTest {
     private static final Will WILL = new Will("t", new byte[5000], QoS.AT_MOST_ONCE, false, 0, MessageProperties.NONE);
 
-    private final MemoryBudget memory = new MemoryBudget(1 << 20);
+    private final MemoryBudget memory = new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 20);
     private final OpenWills wills = new OpenWills(memory);
 
     private static Obligation owed(long id, long node) {

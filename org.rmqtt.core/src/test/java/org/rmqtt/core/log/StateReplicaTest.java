@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -18,7 +19,7 @@ import org.rmqtt.core.state.CommandCodec;
 import org.rmqtt.core.state.CommandReply;
 
 class StateReplicaTest {
-    private final StateReplica replica = new StateReplica();
+    private final StateReplica replica = new StateReplica(SystemEnvironment.INSTANCE);
     private final List<CommandReply> replies = new ArrayList<>();
 
     /** A log that loses its leader whenever it has taken a command. */
@@ -58,7 +59,7 @@ class StateReplicaTest {
 
     @Test
     void nodesNoticeThatTheirStatesDiffer() {
-        StateReplica other = new StateReplica();
+        StateReplica other = new StateReplica(SystemEnvironment.INSTANCE);
         byte[] up = entry(new Command.NodeUp(1, 7, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 1000));
         replica.apply(up, 0);
         other.apply(up, 0);

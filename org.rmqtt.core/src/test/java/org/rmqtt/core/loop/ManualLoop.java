@@ -1,6 +1,8 @@
 package org.rmqtt.core.loop;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
@@ -10,6 +12,23 @@ public final class ManualLoop implements SessionLoop {
     private record Timer(long delayMillis, Runnable task) {}
 
     private final List<Timer> timers = new ArrayList<>();
+
+    /** Null if tasks run at once. */
+    private Deque<Runnable> tasks;
+
+    /** A loop whose tasks wait for {@link #runTasks}. */
+    public static ManualLoop queueing() {
+        ManualLoop loop = new ManualLoop();
+        loop.tasks = new ArrayDeque<>();
+        return loop;
+    }
+
+    /** Runs the queued tasks, and those that they add. */
+    public void runTasks() {
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+    }
 
     /** Runs the timers that there are now with no longer a delay than this. */
     public void reach(long millis) {
@@ -37,7 +56,11 @@ public final class ManualLoop implements SessionLoop {
 
     @Override
     public void execute(Runnable task) {
-        task.run();
+        if (tasks == null) {
+            task.run();
+        } else {
+            tasks.add(task);
+        }
     }
 
     @Override

@@ -13,11 +13,12 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 class LoopMemoryTest {
     private static final Origin ORIGIN = new Origin(Origin.Kind.CUSTOM, 1, "publisher", null, null);
 
-    private final MemoryBudget budget = new MemoryBudget(100 << 20);
+    private final MemoryBudget budget = new MemoryBudget(SystemEnvironment.INSTANCE, 100 << 20);
 
     private record Held(LoopMemory loop, Message message, LoopMemory.Holding holding) {
         void release() {

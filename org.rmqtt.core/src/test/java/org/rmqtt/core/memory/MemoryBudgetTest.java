@@ -5,13 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 
 class MemoryBudgetTest {
     private static final int MESSAGE = 1000;
 
-    private final MemoryBudget budget = new MemoryBudget(8_000_000);
+    private final MemoryBudget budget = new MemoryBudget(SystemEnvironment.INSTANCE, 8_000_000);
 
     /** Each holder in turn takes one more message until nobody may. */
     private long[] fill(int holders) {
@@ -60,7 +61,7 @@ class MemoryBudgetTest {
 
     @Test
     void eachRefusalIsCounted() {
-        Counters counters = new Counters(1);
+        Counters counters = new Counters(SystemEnvironment.INSTANCE, 1);
         budget.notices().countIn(counters);
         IntStream.range(0, 5).forEach(i -> budget.notices().dropped("client"));
         budget.notices().notRetained("topic", "client");

@@ -5,9 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.HistogramView;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 class DeliveryTimesTest {
-    private final Counters counters = new Counters(2);
+    private final Counters counters = new Counters(SystemEnvironment.INSTANCE, 2);
     private final long now = System.currentTimeMillis();
 
     private static long count(HistogramView view) {

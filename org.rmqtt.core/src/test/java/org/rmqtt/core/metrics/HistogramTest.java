@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.broker.HistogramView;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 class HistogramTest {
     @Test
@@ -25,7 +26,7 @@ class HistogramTest {
 
     @Test
     void eachLoopRecordsLengthsOfItsOwn() {
-        Counters counters = new Counters(2);
+        Counters counters = new Counters(SystemEnvironment.INSTANCE, 2);
         for (int length = 1; length <= 10; length++) {
             counters.page(0).queued(length);
         }

@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.loop.ManualLoop;
+import org.rmqtt.core.loop.SystemEnvironment;
 
 class AppliedReportsTest {
     private static final long HOUR = 3_600_000;
 
     private final Set<Long> silent = new HashSet<>();
-    private final AppliedReports reports = new AppliedReports(node -> !silent.contains(node));
+    private final AppliedReports reports =
+            new AppliedReports(SystemEnvironment.INSTANCE, node -> !silent.contains(node));
     private final List<String> told = new ArrayList<>();
     private final ManualLoop loop = new ManualLoop();
 

@@ -37,7 +37,7 @@ class FrameTest {
     }
 
     private static Outgoing outgoing(Message message, long index) {
-        return new Outgoing(null, index, message, null, null, null);
+        return new Outgoing(null, index, message, null, null, false, null, null);
     }
 
     private byte[] write(Outgoing... items) {
@@ -120,9 +120,9 @@ class FrameTest {
         Frame frame = Frame.parse(write(
                 outgoing(message, 7),
                 outgoing(message, 7),
-                new Outgoing(barrier.toByteArray(), 8, null, null, null, null),
+                new Outgoing(barrier.toByteArray(), 8, null),
                 outgoing(message, 8),
-                new Outgoing(none.toByteArray(), 0, null, null, null, null),
+                new Outgoing(none.toByteArray(), 0, null),
                 outgoing(message, 8)));
         assertThat(frame.count).isEqualTo(6);
         long[] indexes = new long[6];

@@ -43,6 +43,14 @@ public final class MemoryJournal implements Journal {
         this.thread = thread;
     }
 
+    /** One whose disk has these records; {@code thread} as for the constructor. */
+    public static MemoryJournal of(Map<Long, byte[]> records, Executor thread) {
+        MemoryJournal journal = new MemoryJournal(thread);
+        journal.disk.putAll(records);
+        journal.last = journal.disk.lastKey();
+        return journal;
+    }
+
     @Override
     public void recover(Visitor visitor) {
         kept().forEach(visitor::visit);

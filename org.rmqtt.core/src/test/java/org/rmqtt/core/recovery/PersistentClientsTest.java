@@ -18,6 +18,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
@@ -35,15 +37,16 @@ class PersistentClientsTest {
     private static final class Node implements StandaloneState {
         final long[] now;
         final PersistentClients kept;
-        final JournalBinding keeper;
+        final JournalBinding binding;
         BrokerState state;
         NodeRef self;
         boolean inCluster;
 
-        Node(long[] now) {
+        Node(long[] now, long process) {
             this.now = now;
-            kept = new PersistentClients(this, () -> now[0]);
-            keeper = new JournalBinding(List.of(kept), new Passage());
+            Environment env = new SeededEnvironment(process, () -> now[0]);
+            kept = new PersistentClients(env, this);
+            binding = new JournalBinding(env, List.of(kept), new Passage());
             replace((empty, ref, isHere) -> {});
         }
 
@@ -108,9 +111,11 @@ class PersistentClientsTest {
 
     private final long[] now = {1_000_000_000L};
 
+    private long processes;
+
     private Node restart(MemoryJournal journal) throws IOException {
-        Node node = new Node(now);
-        node.keeper.use(journal);
+        Node node = new Node(now, ++processes);
+        node.binding.use(journal);
         return node;
     }
 
@@ -269,9 +274,9 @@ class PersistentClientsTest {
         assertEquals(0, journal.kept().size());
         assertEquals(0, node.kept.sessionOf("a", node.epoch("a")));
 
-        Node member = new Node(now);
+        Node member = new Node(now, ++processes);
         member.inCluster = true;
-        member.keeper.use(kept);
+        member.binding.use(kept);
         kept.write();
         assertEquals(0, kept.kept().size(), "what an earlier process left is of no use in a cluster");
 
@@ -287,12 +292,12 @@ class PersistentClientsTest {
         Node node = restart(journal);
         node.claim("a", false, FOREVER, null);
         node.claim("b", false, FOREVER, null);
-        node.keeper.leave(journal);
+        node.binding.leave(journal);
         journal.write();
         node.leave("a", 0, false);
         node.subscribe("b", 1, "x", 0);
         MemoryJournal again = journal.crash();
-        node.keeper.use(again);
+        node.binding.use(again);
         again.write();
         assertEquals(expected(node.state, 0, now[0]), told(restart(again.crash()).state));
     }
@@ -403,8 +408,8 @@ class PersistentClientsTest {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             TornJournal journal = new TornJournal(random);
-            Node node = new Node(now);
-            node.keeper.use(journal);
+            Node node = new Node(now, ++processes);
+            node.binding.use(journal);
             // after a while everything is kept, then comes one more command, and a crash in it
             for (int i = 0; i < 40; i++) {
                 now[0] += random.nextInt(2000);

@@ -17,6 +17,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.DelayedRecord;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
 
 class PersistentDelayedTest {
@@ -34,17 +35,21 @@ class PersistentDelayedTest {
         final List<Runnable> accepted = new ArrayList<>();
         final Passage passage = new Passage();
         final DelayedMessages messages = new DelayedMessages(
+                SystemEnvironment.INSTANCE,
                 loop,
-                (message, drop, then) -> {
+                (message, then) -> {
                     published.add(message.topic());
                     accepted.add(then);
                 },
-                new MemoryBudget(1 << 20),
+                new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 20),
                 passage);
-        final JournalBinding keeper = new JournalBinding(List.of(new PersistentDelayed(messages)), passage);
+        final JournalBinding binding = new JournalBinding(
+                SystemEnvironment.INSTANCE,
+                List.of(new PersistentDelayed(SystemEnvironment.INSTANCE, messages)),
+                passage);
 
         Process(MemoryJournal journal) throws IOException {
-            keeper.use(journal);
+            binding.use(journal);
             settle();
         }
     }
@@ -111,11 +116,11 @@ class PersistentDelayedTest {
         MemoryJournal journal = new MemoryJournal(Runnable::run);
         Process process = new Process(journal);
         process.messages.add(message("before"), 3600, null);
-        process.keeper.leave(journal);
+        process.binding.leave(journal);
         journal.write();
         process.messages.add(message("meanwhile"), 3600, null);
         MemoryJournal again = journal.crash();
-        process.keeper.use(again);
+        process.binding.use(again);
         again.write();
         assertEquals(2, process.messages.count());
         assertEquals(2, new Process(again.crash()).messages.count());

@@ -17,17 +17,20 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.journal.Passage;
+import org.rmqtt.core.loop.SystemEnvironment;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages;
 
 class PersistentRetainedTest {
     /** One process with its retained messages. */
     private static final class Process {
-        final RetainedMessages retained = new RetainedMessages();
-        final PersistentRetained kept = new PersistentRetained(retained);
-        final JournalBinding keeper = new JournalBinding(List.of(kept), new Passage());
+        final RetainedMessages retained =
+                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+        final PersistentRetained kept = new PersistentRetained(SystemEnvironment.INSTANCE, retained);
+        final JournalBinding binding = new JournalBinding(SystemEnvironment.INSTANCE, List.of(kept), new Passage());
 
         Process(MemoryJournal journal) throws IOException {
-            keeper.use(journal);
+            binding.use(journal);
         }
 
         Map<String, String> all() {
@@ -151,7 +154,8 @@ class PersistentRetainedTest {
 
     @Test
     void aStoreIsGivenWhatIsNewerInMemory() {
-        RetainedMessages retained = new RetainedMessages();
+        RetainedMessages retained =
+                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
         retained.accept(message("a", "new"));
         Map<String, Message> store = new HashMap<>(Map.of("a", message("a", "old"), "b", message("b", "only there")));
         retained.use(storeIn(store), failure -> {

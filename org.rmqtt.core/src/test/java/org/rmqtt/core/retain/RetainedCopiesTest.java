@@ -12,6 +12,8 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.core.loop.SystemEnvironment;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.core.retain.RetainedMessages.Merged;
 
@@ -20,7 +22,8 @@ class RetainedCopiesTest {
     private static final long LONG_AGO = System.currentTimeMillis() - RetainedMessages.REMEMBERED_MILLIS - 1000;
 
     private static RetainedMessages node(long id, int max) {
-        RetainedMessages node = new RetainedMessages();
+        RetainedMessages node =
+                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
         node.configure(new RetainSettings(max, 1 << 20, 0));
         node.replicate(id);
         return node;

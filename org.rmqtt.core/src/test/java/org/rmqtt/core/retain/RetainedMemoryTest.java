@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.metrics.Counter;
@@ -21,9 +22,9 @@ import org.rmqtt.core.retain.RetainedMessages.Outcome;
 class RetainedMemoryTest {
     private static final int PICTURE = 100_000;
 
-    private final MemoryBudget budget = new MemoryBudget(1 << 20);
-    private final Counters counters = new Counters(1);
-    private final RetainedMessages retained = new RetainedMessages(budget);
+    private final MemoryBudget budget = new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 20);
+    private final Counters counters = new Counters(SystemEnvironment.INSTANCE, 1);
+    private final RetainedMessages retained = new RetainedMessages(SystemEnvironment.INSTANCE, budget);
 
     private static Message message(String topic, int bytes) {
         Origin origin = new Origin(Origin.Kind.CUSTOM, 1, "camera", null, null);

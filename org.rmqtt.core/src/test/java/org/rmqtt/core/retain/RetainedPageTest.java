@@ -13,11 +13,14 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.loop.SystemEnvironment;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.test.support.Seeds;
 
 /** Pages of retained messages, by topic. */
 class RetainedPageTest {
-    private final RetainedMessages messages = new RetainedMessages();
+    private final RetainedMessages messages =
+            new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
 
     @BeforeEach
     void fill() {

@@ -71,7 +71,6 @@ class WireEntriesTest {
             boolean hasIds = random.nextBoolean();
             String share = random.nextBoolean() ? null : "$share/g/t";
             KeptEntryProto entry = KeptEntryProto.newBuilder()
-                    .setSession(number())
                     .setMessage(number())
                     .setFlags(random.nextInt(16))
                     .setPacketId(random.nextInt(65_536))
@@ -82,7 +81,6 @@ class WireEntriesTest {
                     .build();
 
             assertThat(WireEntries.entry(
-                            entry.getSession(),
                             entry.getMessage(),
                             entry.getFlags(),
                             entry.getPacketId(),

@@ -1,0 +1,183 @@
+package org.rmqtt.core.replication;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Test;
+import org.rmqtt.core.inbox.InboxLog;
+import org.rmqtt.core.inbox.TestInboxes;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.CopiesProto;
+import org.rmqtt.wire.CopyChangeProto;
+
+/** When the primary, node 1, commits a change. */
+class ReplicaSetTest {
+    private static final long TERM = 10;
+
+    private final TestInboxes process = new TestInboxes();
+    private final InboxLog log = process.newLog(TERM);
+    private final Link link = new Link();
+    private final LoopReplicator replicator = new LoopReplicator(process.loop, process.node, link);
+    private final ReplicaSet replicas = replicator.lead("c", place(TERM, 1L, 2L), log, List.of(1L, 2L));
+
+    private record Batch(long node, CopyChangeProto change, LongConsumer confirm) {}
+
+    private static final class Link implements ReplicaLink {
+        final List<Batch> inFlight = new ArrayList<>();
+        long term = TERM;
+        long incarnation = 1;
+
+        @Override
+        public long own() {
+            return 1;
+        }
+
+        @Override
+        public long term(String clientId) {
+            return term;
+        }
+
+        @Override
+        public long life(long node) {
+            return incarnation;
+        }
+
+        @Override
+        public boolean hears(long node) {
+            return true;
+        }
+
+        @Override
+        public void send(long node, CopiesProto copies, long index, LongConsumer taken) {
+            inFlight.add(new Batch(node, copies.getChanges(0), taken));
+        }
+    }
+
+    private static InboxPlace place(long configuration, Long... nodes) {
+        return new InboxPlace(TERM, TERM, configuration, List.of(nodes));
+    }
+
+    /** Appends a record and sends it; completes when it is committed. */
+    private CompletableFuture<Void> append() {
+        CompletableFuture<Void> committed = new CompletableFuture<>();
+        TestInboxes.append(log);
+        log.whenCommitted(() -> committed.complete(null));
+        process.loop.runTasks();
+        return committed;
+    }
+
+    /** A follower that has applied a log index confirms all that it was sent; returns that. */
+    private List<CopyChangeProto> confirm(long node, long applied) {
+        process.loop.runTasks();
+        List<Batch> batches =
+                link.inFlight.stream().filter(batch -> batch.node() == node).toList();
+        link.inFlight.removeAll(batches);
+        batches.forEach(batch -> batch.confirm().accept(applied));
+        return batches.stream().map(Batch::change).toList();
+    }
+
+    @Test
+    void aChangeIsCommittedWhenThePrimaryAndTheFollowerHaveSyncedIt() {
+        CompletableFuture<Void> first = append();
+        process.sync();
+        assertThat(first).isNotDone();
+        confirm(2, TERM);
+        assertThat(first).isDone();
+
+        CompletableFuture<Void> second = append();
+        confirm(2, TERM);
+        assertThat(second).isNotDone();
+        process.sync();
+        assertThat(second).isDone();
+    }
+
+    @Test
+    void aFollowerLearnsOnlyOfDropsOfRecordsThatItHas() {
+        append();
+        confirm(2, TERM);
+
+        TestInboxes.drop(log, TestInboxes.append(log));
+        TestInboxes.drop(log, 1);
+
+        assertThat(confirm(2, TERM)).singleElement().satisfies(change -> {
+            assertThat(change.getRecordsList()).isEmpty();
+            assertThat(change.getDroppedList()).containsExactly(1L);
+        });
+    }
+
+    @Test
+    void aReplacedPrimaryCommitsNothing() {
+        CompletableFuture<Void> committed = append();
+        link.term = TERM + 1;
+
+        process.sync();
+        confirm(2, TERM + 1);
+
+        assertThat(committed).isNotDone();
+    }
+
+    @Test
+    void aRestartedFollowerMustConfirmAllRecordsAgain() {
+        append();
+        confirm(2, TERM);
+        process.sync();
+        CompletableFuture<Void> committed = append();
+        process.sync();
+
+        link.incarnation++;
+        confirm(2, TERM);
+        assertThat(committed).isNotDone();
+
+        assertThat(confirm(2, TERM)).singleElement().satisfies(change -> {
+            assertThat(change.getBegin()).isEqualTo(ReplicaStore.ANEW);
+            assertThat(change.getRecordsCount()).isEqualTo(2);
+        });
+        assertThat(committed).isDone();
+    }
+
+    @Test
+    void aFollowerIsAwaitedUntilTheSharedStateRemovesIt() {
+        CompletableFuture<Void> committed = append();
+        process.sync();
+        assertThat(committed).isNotDone();
+
+        replicas.placed(place(TERM + 1, 1L));
+
+        assertThat(committed).isDone();
+    }
+
+    /** The command that names it may have been committed without this node knowing. */
+    @Test
+    void aNodeThatHasCaughtUpIsAwaitedBeforeTheSharedStateNamesIt() {
+        replicas.placed(place(TERM + 1, 1L));
+        List<Boolean> caughtUp = new ArrayList<>();
+        replicas.fill(TERM + 1, Set.of(1L, 3L), caughtUp::add);
+        assertThat(caughtUp).isEmpty();
+        confirm(3, TERM + 1);
+        assertThat(caughtUp).containsExactly(true);
+
+        CompletableFuture<Void> committed = append();
+        process.sync();
+        assertThat(committed).isNotDone();
+        confirm(3, TERM + 1);
+        assertThat(committed).isDone();
+    }
+
+    /** It drops its replica when it applies that configuration. */
+    @Test
+    void aNewFollowerThatHasNotAppliedTheConfigurationHasNotCaughtUp() {
+        replicas.placed(place(TERM + 1, 1L));
+        List<Boolean> caughtUp = new ArrayList<>();
+        replicas.fill(TERM + 1, Set.of(1L, 3L), caughtUp::add);
+
+        assertThat(confirm(3, TERM)).hasSize(1);
+        assertThat(caughtUp).isEmpty();
+
+        replicas.placed(place(TERM + 2, 1L));
+        assertThat(caughtUp).containsExactly(false);
+    }
+}
