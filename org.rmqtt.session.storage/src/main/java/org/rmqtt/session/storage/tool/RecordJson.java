@@ -34,6 +34,9 @@ final class RecordJson {
             "org.rmqtt.wire.KeptDelayedProto.message",
             "org.rmqtt.wire.KeptEntryProto.content");
 
+    /** The field of bytes that is a {@link KeptProto}: the record of an inbox inside its envelope. */
+    private static final String INBOX_RECORD = "org.rmqtt.wire.KeptCopyProto.record";
+
     /** What programs that take numbers for floating point can still tell apart. */
     private static final long MOST_EXACT = 1L << 53;
 
@@ -97,6 +100,12 @@ final class RecordJson {
     private static JsonElement toJson(FieldDescriptor field, Object value) throws InvalidProtocolBufferException {
         if (MESSAGES.contains(field.getFullName())) {
             return toJson(MessageProto.parseFrom((ByteString) value));
+        } else if (INBOX_RECORD.equals(field.getFullName())) {
+            KeptProto record = KeptProto.parseFrom((ByteString) value);
+            if (record.hasCopy()) {
+                throw new IllegalArgumentException("envelopes are not nested");
+            }
+            return toJson(record);
         } else if (value instanceof Message message) {
             return toJson(message);
         } else if (value instanceof ByteString bytes) {
@@ -141,6 +150,11 @@ final class RecordJson {
     private static Object value(FieldDescriptor field, JsonElement json, Message.Builder target, String place) {
         if (MESSAGES.contains(field.getFullName())) {
             return parse(object(json, place), MessageProto.newBuilder(), place + ".")
+                    .toByteString();
+        }
+        // release b10a2f72 exported it in base64
+        if (INBOX_RECORD.equals(field.getFullName()) && json.isJsonObject()) {
+            return parse(json.getAsJsonObject(), KeptProto.newBuilder(), place + ".")
                     .toByteString();
         }
         return switch (field.getJavaType()) {

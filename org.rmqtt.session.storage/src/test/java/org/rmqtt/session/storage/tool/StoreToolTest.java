@@ -26,6 +26,7 @@ import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.KeptClientProto;
+import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
@@ -153,6 +154,81 @@ class StoreToolTest {
                 .contains("\"payload\":\"AP8KDSIA\"")
                 .endsWith("\n{\"end\":true,\"last\":12}\n");
         assertThat(read(load())).hasSize(11).isEqualTo(read(store));
+    }
+
+    private static KeptProto inEnvelope(KeptEntryProto.Builder entry) {
+        return KeptProto.newBuilder()
+                .setCopy(KeptCopyProto.newBuilder()
+                        .setNumber(1)
+                        .setSet(-3)
+                        .setRecord(
+                                KeptProto.newBuilder().setEntry(entry).build().toByteString()))
+                .build();
+    }
+
+    private static Map<Long, KeptProto> parse(Path folder) throws IOException {
+        Map<Long, byte[]> found = new LinkedHashMap<>();
+        try (DiskJournal journal = open(folder)) {
+            journal.recover(found::put);
+        }
+        Map<Long, KeptProto> records = new LinkedHashMap<>();
+        for (Map.Entry<Long, byte[]> each : found.entrySet()) {
+            records.put(each.getKey(), KeptProto.parseFrom(each.getValue()));
+        }
+        return records;
+    }
+
+    /** An entry names its payload, and a mark its session, by a record number. */
+    @Test
+    void inboxRecordsAreReadableAndKeepTheirNumbersAcrossGaps() throws IOException {
+        ByteString message = MessageProto.newBuilder().setTopic("t").build().toByteString();
+        Map<Long, KeptProto> records = Map.of(
+                3L,
+                        KeptProto.newBuilder()
+                                .setCopy(KeptCopyProto.newBuilder().setSet(-3).setOwnerSession(2))
+                                .build(),
+                5L, KeptProto.newBuilder().setMessage(message).build(),
+                6L, inEnvelope(KeptEntryProto.newBuilder().setMessage(5)),
+                8L, inEnvelope(KeptEntryProto.newBuilder().setContent(message)),
+                9L,
+                        KeptProto.newBuilder()
+                                .setCopy(KeptCopyProto.newBuilder().setSet(5).setOwnerInbox(-7))
+                                .build(),
+                11L,
+                        KeptProto.newBuilder()
+                                .setWill(KeptWillProto.newBuilder().setNumber(Long.MAX_VALUE))
+                                .build());
+        store = directory.resolve("inboxes");
+        try (DiskJournal journal = open(store)) {
+            journal.recover((number, record) -> {});
+            for (long number = 1; number <= 12; number++) {
+                journal.append(records.getOrDefault(number, KeptProto.getDefaultInstance())::toByteArray);
+                if (!records.containsKey(number)) {
+                    journal.drop(number);
+                }
+            }
+        }
+
+        export();
+
+        assertThat(Files.readString(file))
+                .contains("\"owner_session\":2", "\"owner_inbox\":-7", "\"number\":\"9223372036854775807\"")
+                .contains("\"record\":{\"entry\":{\"message\":5}}", "{\"content\":{\"topic\":\"t\"}}");
+        assertThat(parse(load())).isEqualTo(records);
+    }
+
+    @Test
+    void anInboxRecordInBase64IsImported() throws IOException {
+        Files.writeString(
+                file,
+                """
+                {"format":"rmqtt-store","version":1}
+                {"number":4,"copy":{"number":1,"set":-3,"record":"QgIgBw=="}}
+                {"end":true,"last":4}
+                """);
+
+        assertThat(parse(load()))
+                .isEqualTo(Map.of(4L, inEnvelope(KeptEntryProto.newBuilder().setPacketId(7))));
     }
 
     @Test
