@@ -26,6 +26,7 @@ import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
+import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.CommandReply;
 import org.rmqtt.core.state.CommandReply.Reason;
@@ -391,6 +392,10 @@ final class ConnectFlow {
                 abandon(0);
                 refuse(LEFT_BEHIND);
                 return;
+            }
+            if (Math.max(claim.epoch(), services().node().incarnation()) < BrokerState.FIRST_STANDALONE_INDEX) {
+                // the node was declared down meanwhile, and the cluster has published the will
+                will = null;
             }
             admit();
             return;

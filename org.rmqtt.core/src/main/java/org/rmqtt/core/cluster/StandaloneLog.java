@@ -153,7 +153,7 @@ final class StandaloneLog {
         BrokerState next = new BrokerState(new StateObserver() {});
         // nobody hears of the store, whose number may still come with the journal
         Command up = cluster.nodeUp(parts.env().nanoTime(), 0);
-        self = ((CommandReply.Up) next.apply(StandaloneState.FIRST_INDEX, up)).node();
+        self = ((CommandReply.Up) next.apply(BrokerState.FIRST_STANDALONE_INDEX, up)).node();
         state = next;
         isSealed = true;
     }

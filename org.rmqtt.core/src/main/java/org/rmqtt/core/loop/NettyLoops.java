@@ -75,6 +75,7 @@ public final class NettyLoops implements SessionLoops, AutoCloseable {
     /** How many tasks wait for loops of this kind; any thread. */
     public static long waiting(List<SessionLoop> loops) {
         return loops.stream()
+                .filter(NettyLoop.class::isInstance)
                 .mapToLong(loop -> loop.unwrap(SingleThreadEventExecutor.class).pendingTasks())
                 .sum();
     }

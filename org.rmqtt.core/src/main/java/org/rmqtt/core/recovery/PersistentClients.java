@@ -393,7 +393,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         if (stored != null) {
             return stored.messageNumber();
         }
-        return will.epoch() < StandaloneState.FIRST_INDEX ? will.number() : newWillNumber();
+        return will.epoch() < BrokerState.FIRST_STANDALONE_INDEX ? will.number() : newWillNumber();
     }
 
     @Override

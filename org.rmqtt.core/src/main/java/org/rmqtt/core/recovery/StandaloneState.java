@@ -7,8 +7,7 @@ import org.rmqtt.core.state.Command.NodeRef;
 
 /** The shared state of a node that is alone, as {@link PersistentClients} needs it. Every method waits until it is done. */
 public interface StandaloneState {
-    /** No cluster's log reaches this index, so an index, epoch or incarnation of one log means nothing in the other. */
-    long FIRST_INDEX = 1L << 62;
+
     /** Puts clients and wills into a state. */
     @FunctionalInterface
     interface Filler {

@@ -44,6 +44,9 @@ public final class BrokerState {
     /** The first level with {@link InboxPlace}s. */
     public static final int KEEPS_INBOXES = 3;
 
+    /** Where a standalone log begins. No cluster's log gets there, so an index of one log means nothing in the other. */
+    public static final long FIRST_STANDALONE_INDEX = 1L << 62;
+
     private static final int REFUSES_AHEAD = 2;
 
     /** The session expiry interval that means never [MQTT5-3.1.2-23]. */
