@@ -68,6 +68,7 @@ public final class SimClient {
     public static final class Visit {
         private final long node;
         private final long startMillis;
+        private ReasonCode reason;
         private boolean isAccepted;
         private boolean isSessionPresent;
         private boolean isGraceful;
@@ -85,6 +86,11 @@ public final class SimClient {
         /** When it began. */
         public long startMillis() {
             return startMillis;
+        }
+
+        /** The reason code of the CONNACK; null if none has arrived. */
+        public ReasonCode reason() {
+            return reason;
         }
 
         /** Whether a successful CONNACK has arrived. */
@@ -205,6 +211,16 @@ public final class SimClient {
     /** Nothing that the broker sends on this connection arrives any more. */
     public void turnDeaf() {
         isDeaf = true;
+    }
+
+    /** Unacknowledged messages will be sent again with another topic, which violates the protocol. */
+    public void changeInFlightTopics(String topic) {
+        inFlight.replaceAll((packetId, sent) -> {
+            Published old = sent.message;
+            return sent.isReleased
+                    ? sent
+                    : new Outgoing(new Published(topic, old.text(), old.qos(), old.retain(), old.size()));
+        });
     }
 
     /** Subscribes now, or when it is connected, and again whenever its session is not present. */
@@ -336,6 +352,7 @@ public final class SimClient {
     }
 
     private void onConnAck(ConnAck connAck) {
+        visit().reason = connAck.reason();
         if (connAck.reason() != ReasonCode.SUCCESS) {
             close();
             return;

@@ -1,8 +1,10 @@
 package org.rmqtt.simulator.world;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
@@ -111,6 +113,27 @@ public final class SimDisk {
                 process.maxHeapBytes() / 16,
                 quotaBytes,
                 name -> name.equals("rmqtt-journal") ? process.newBlockingThread(name) : process.newThread(name));
+    }
+
+    /** The journal records that are durable now, oldest first. Reads a copy of the files. */
+    public List<byte[]> durableRecords() {
+        SimDisk copy = new SimDisk(scheduler);
+        files.forEach((name, file) -> {
+            file.settle(scheduler.now());
+            SimFile twin = copy.new SimFile();
+            twin.change(new Change(0, Arrays.copyOf(file.durable.array, file.durable.size)));
+            copy.files.put(name, twin);
+        });
+        SimProcess reader = new SimProcess(scheduler, "reader", 0);
+        List<byte[]> records = new ArrayList<>();
+        try {
+            copy.openJournal(reader, CAPACITY).recover((number, record) -> records.add(record));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            reader.kill();
+        }
+        return records;
     }
 
     private final class SimFile implements StoredFile {

@@ -88,6 +88,11 @@ public final class SimLog {
         return reference;
     }
 
+    /** While it is held, the running log server of a node sends no commands to the leader. */
+    public void setHeld(long nodeId, boolean isHeld) {
+        servers.get(nodeId).isHeld = isHeld;
+    }
+
     /** The node that leads, or 0. */
     public long leader() {
         return leader == null ? 0 : leader.id;
@@ -203,6 +208,7 @@ public final class SimLog {
         private Batch inFlight;
         private long sentMillis;
         private boolean isStopped;
+        private boolean isHeld;
 
         Server(long id, SimProcess process, StateMachine machine, int applied) {
             this.id = id;
@@ -289,7 +295,7 @@ public final class SimLog {
         }
 
         private void send() {
-            Server target = knownLeader;
+            Server target = isHeld ? null : knownLeader;
             if (inFlight != null || outbox.isEmpty() || target == null || target.isStopped || isStopped) {
                 return;
             }

@@ -44,11 +44,11 @@ public final class SimNode {
         boolean isChanging;
         int pauses;
 
-        void boot() {
+        void boot(boolean isStandalone) {
             broker = new Broker(process, id, process);
             broker.memory().setLimit(cluster.settings().memoryBytes());
             attachJournal();
-            if (cluster.settings().isStandalone()) {
+            if (isStandalone) {
                 listen();
                 return;
             }
@@ -174,9 +174,19 @@ public final class SimNode {
 
     /** Starts a process unless one is running. */
     public void start() {
+        start(cluster.settings().isStandalone());
+    }
+
+    /** The same without the cluster plug-in. */
+    public void startStandalone() {
+        start(true);
+    }
+
+    private void start(boolean isStandalone) {
         if (life == null) {
-            life = new Life();
-            life.framework.execute(life::boot);
+            Life next = new Life();
+            life = next;
+            next.framework.execute(() -> next.boot(isStandalone));
         }
     }
 
@@ -243,6 +253,31 @@ public final class SimNode {
                 current.broker.cluster().stateMachine().reset();
                 current.startPlugin(0);
             }
+        });
+    }
+
+    /** The cluster plug-in is stopped until {@link #startPlugin}. */
+    public void stopPlugin() {
+        change(current -> {
+            current.broker.cluster().unsetLog(current.server, false);
+            current.stopPlugin();
+        });
+    }
+
+    /** The cluster plug-in is stopped for an update, until {@link #startPlugin}. */
+    public void suspendPlugin() {
+        change(current -> {
+            current.broker.cluster().suspendLog(current.server);
+            current.stopPlugin();
+        });
+    }
+
+    /** The cluster plug-in is started in a running process, and applies the log from its beginning. */
+    public void startPlugin() {
+        change(current -> {
+            current.broker.cluster().configure(cluster.settings().cluster());
+            current.broker.cluster().stateMachine().reset();
+            current.startPlugin(0);
         });
     }
 
