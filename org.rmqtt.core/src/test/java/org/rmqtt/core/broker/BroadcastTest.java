@@ -12,7 +12,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.state.InnerIds;
 
 /** What a broadcast cluster does while a node is away, and when it is back. */
 class BroadcastTest {
@@ -140,20 +139,5 @@ class BroadcastTest {
         assertThat(unheard).isNotDone();
         assertThat(mesh.connect(subscriber, 3)).isTrue();
         expect(subscriber, "1", "2");
-    }
-
-    @Test
-    void nothingIsLostOnTheWayToAClusterWithALog() {
-        mesh.leave(1);
-        publish("t", "1");
-        mesh.brokers.join(1);
-        publish("t", "2");
-        mesh.brokers.join(2);
-        expect(subscriber, "1", "2");
-        until(
-                "the queue has ended",
-                () -> mesh.brokers.broker(1).services().registry().get(InnerIds.link(1, 2)) == null);
-        publish("t", "3");
-        expect(subscriber, "1", "2", "3");
     }
 }

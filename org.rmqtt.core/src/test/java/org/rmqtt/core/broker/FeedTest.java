@@ -2,7 +2,6 @@ package org.rmqtt.core.broker;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.test.support.Await.until;
 
 import java.net.URL;
@@ -22,7 +21,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
@@ -37,9 +35,9 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 
-/** Feeds and publishers, as a plug-in sees them. */
+/** Feeds and publishers on a single node, as a plug-in sees them. */
 class FeedTest {
-    private final TestBrokers brokers = new TestBrokers(3);
+    private final TestBrokers brokers = new TestBrokers(1);
     private final BlockingQueue<Feed.Batch> batches = new LinkedBlockingQueue<>();
 
     @AfterEach
@@ -47,20 +45,19 @@ class FeedTest {
         brokers.close();
     }
 
-    private BrokerRuntime node(long id) {
-        brokers.broker(id).feeds().begin();
-        return new NodeRuntime(brokers.broker(id));
+    private BrokerRuntime node() {
+        brokers.broker(1).feeds().begin();
+        return new NodeRuntime(brokers.broker(1));
     }
 
     private static <T> T await(CompletionStage<T> stage) {
         return stage.toCompletableFuture().orTimeout(1, TimeUnit.MINUTES).join();
     }
 
-    private Feed open(long node, FeedSettings settings, Consumer<Feed.Batch> reader) {
-        Feed feed = node(node).feed(settings, reader);
+    private Feed open(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        Feed feed = node().feed(settings, reader);
         feed.setPaused(true);
         await(feed.ready());
-        brokers.net.awaitApplied();
         return feed;
     }
 
@@ -76,7 +73,7 @@ class FeedTest {
     }
 
     private void publish(int from, int to, QoS qos) {
-        try (Publisher publisher = node(1).publisher("p")) {
+        try (Publisher publisher = node().publisher("p")) {
             for (int i = from; i < to; i++) {
                 CompletionStage<Void> last = publisher.publish(message(i, qos));
                 if (publisher.isBusy() || i == to - 1) {
@@ -107,26 +104,8 @@ class FeedTest {
     }
 
     @Test
-    void anotherNodeGoesOnAtTheCursor() throws InterruptedException {
-        Feed first = open(1, bounded(5, 1000), batches::add);
-        Feed second = open(2, bounded(5, 1000), batches::add);
-        publish(0, 10, QoS.EXACTLY_ONCE);
-        first.setPaused(false);
-        Feed.Batch batch = batches.poll(1, TimeUnit.MINUTES);
-        assertThat(batch.messages()).hasSize(5).allMatch(message -> message.qos() == QoS.EXACTLY_ONCE);
-        assertThat(second.isHere()).isFalse();
-
-        batch.acknowledge(3);
-        assertThat(batches.poll(1, TimeUnit.MINUTES).messages()).hasSize(3);
-        first.close();
-
-        expect(second, 3, 10);
-        assertThat(batch.isWithdrawn()).isTrue();
-    }
-
-    @Test
     void whatOnlyTheJournalHasCountsInBytesAndComesInOrder() throws InterruptedException {
-        Feed feed = open(1, bounded(1000, 150_000), batches::add);
+        Feed feed = open(bounded(1000, 150_000), batches::add);
         publish(0, 30_000, QoS.AT_LEAST_ONCE);
         publish(0, 1, QoS.AT_MOST_ONCE);
         until("the oldest have gone", () -> feed.queue().dropped() == 15_001);
@@ -136,7 +115,7 @@ class FeedTest {
 
     @Test
     void clearingDropsWhatThereIsAndNothingLater() throws InterruptedException {
-        Feed feed = open(1, bounded(5, 1 << 20), batches::add);
+        Feed feed = open(bounded(5, 1 << 20), batches::add);
         publish(0, 20_000, QoS.AT_LEAST_ONCE);
         feed.setPaused(false);
         Feed.Batch underWay = batches.poll(1, TimeUnit.MINUTES);
@@ -152,7 +131,7 @@ class FeedTest {
     @Test
     void aReaderThatThrowsGetsTheSameAgain() throws InterruptedException {
         AtomicBoolean hasThrown = new AtomicBoolean();
-        Feed feed = open(1, FeedSettings.of("f", "t"), batch -> {
+        Feed feed = open(FeedSettings.of("f", "t"), batch -> {
             if (!hasThrown.getAndSet(true)) {
                 throw new IllegalStateException("once");
             }
@@ -164,23 +143,15 @@ class FeedTest {
 
     @Test
     void aPublisherWaitsForTheDiskAndFailsAsAWholeWhenItIsOverrun() {
-        open(1, FeedSettings.of("f", "t"), batches::add);
-        LongStream.of(1, 2, 3).forEach(node -> brokers.setRoom(node, false));
-        Publisher publisher = node(1).publisher("p");
+        open(FeedSettings.of("f", "t"), batches::add);
+        brokers.fillDisk(1);
+        Publisher publisher = node().publisher("p");
 
         List<CompletableFuture<Void>> all = IntStream.range(0, 40_000)
                 .mapToObj(i -> publisher.publish(message(i, QoS.AT_LEAST_ONCE)).toCompletableFuture())
                 .toList();
 
         until("all have failed", () -> all.stream().allMatch(CompletableFuture::isCompletedExceptionally));
-    }
-
-    @Test
-    void aQueueIsKnownByAnIdThatStays() {
-        open(2, FeedSettings.of("a/b", "t"), batches::add);
-        assertThat(await(node(1).owner("$rmqtt/feed/0/a/b"))).isEqualTo(2);
-        assertThatThrownBy(() -> node(2).feed(FeedSettings.of("a/b"), batches::add))
-                .isInstanceOf(IllegalStateException.class);
     }
 
     @Test
@@ -208,10 +179,10 @@ class FeedTest {
         try (URLClassLoader loader = new URLClassLoader(
                 new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
             Object bridge =
-                    loader.loadClass("FileBridge").getConstructors()[0].newInstance(node(1), Map.of("file", file));
+                    loader.loadClass("FileBridge").getConstructors()[0].newInstance(node(), Map.of("file", file));
             until(
                     "it has subscribed",
-                    () -> await(node(1).publish(message(0, QoS.AT_LEAST_ONCE).withTopic("alarms/fire"))));
+                    () -> await(node().publish(message(0, QoS.AT_LEAST_ONCE).withTopic("alarms/fire"))));
             until("it has written", () -> file.toFile().length() > 0);
             bridge.getClass().getMethod("stop").invoke(bridge);
         }

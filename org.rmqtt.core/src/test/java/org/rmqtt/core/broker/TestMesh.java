@@ -29,7 +29,7 @@ final class TestMesh implements AutoCloseable {
     private boolean refusesAbsent;
 
     TestMesh(int count) {
-        brokers = TestBrokers.alone(count);
+        brokers = new TestBrokers(count);
         nodes = LongStream.rangeClosed(1, count).boxed().toList();
         nodes.forEach(this::join);
         nodes.forEach(node -> awaitNodes(node, count));
@@ -57,11 +57,11 @@ final class TestMesh implements AutoCloseable {
 
     void kill(long node) {
         ports.remove(node);
-        brokers.kill(List.of(node));
+        brokers.kill(node);
     }
 
     void start(long node) {
-        brokers.launch(node);
+        brokers.start(node);
         join(node);
     }
 
