@@ -1,0 +1,86 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+
+/** A feed that several nodes of a cluster have opened. */
+class ClusterFeedTest extends ClusterScenario {
+    private static final FeedSettings WINDOW_OF_FIVE =
+            new FeedSettings("f", Set.of("t"), Set.of(), 5, 100_000, 1000, Duration.ofDays(1), false);
+
+    private final Queue<Feed.Batch> batches = new ArrayDeque<>();
+
+    private Feed openPaused(long node, FeedSettings settings) {
+        Feed feed = runtime(node).feed(settings, batches::add);
+        feed.setPaused(true);
+        await(feed.ready());
+        settle();
+        return feed;
+    }
+
+    private Feed.Batch nextBatch() {
+        until("a batch arrives", () -> !batches.isEmpty());
+        return batches.remove();
+    }
+
+    @Seeded
+    void anotherNodeContinuesAtTheCursor(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        Feed first = openPaused(1, WINDOW_OF_FIVE);
+        Feed second = openPaused(2, WINDOW_OF_FIVE);
+        try (Publisher publisher = runtime(1).publisher("p")) {
+            IntStream.range(0, 10)
+                    .mapToObj(i -> publisher.publish(message(Origin.Kind.BRIDGE, 1, "" + i, QoS.EXACTLY_ONCE)))
+                    .toList()
+                    .forEach(this::await);
+        }
+        first.setPaused(false);
+        Feed.Batch batch = nextBatch();
+        assertThat(batch.messages()).hasSize(5).allMatch(message -> message.qos() == QoS.EXACTLY_ONCE);
+        assertThat(second.isHere()).isFalse();
+
+        batch.acknowledge(3);
+        assertThat(nextBatch().messages()).hasSize(3);
+        first.close();
+
+        second.setPaused(false);
+        List<String> read = new ArrayList<>();
+        while (read.size() < 7) {
+            Feed.Batch next = nextBatch();
+            next.messages().forEach(message -> read.add(SimClient.text(message.payload())));
+            next.acknowledge();
+        }
+        assertThat(read).containsExactly("3", "4", "5", "6", "7", "8", "9");
+        until(
+                "the queue is empty",
+                () -> second.queue().messages() == 0 && second.queue().bytes() == 0);
+        settle();
+        assertThat(batches).isEmpty();
+        assertThat(batch.isWithdrawn()).isTrue();
+    }
+
+    @Seeded
+    void aQueueHasAStableClientId(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        openPaused(2, FeedSettings.of("a/b", "t"));
+
+        assertThat(await(runtime(1).owner("$rmqtt/feed/0/a/b"))).isEqualTo(2);
+        assertThatThrownBy(() -> runtime(2).feed(FeedSettings.of("a/b"), batches::add))
+                .isInstanceOf(IllegalStateException.class);
+    }
+}
