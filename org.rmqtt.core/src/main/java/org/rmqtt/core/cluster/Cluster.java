@@ -602,10 +602,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         LOG.warn("the cluster has declared this node down; it joins again with {} connected clients", returning.size());
         parts.log().close();
         // the current table may know who has got a client, but not what its previous node has not passed on
-        parts.publishers().begin(settings.nodeDownTimeout());
+        PublisherHold.Hold hold = parts.publishers().begin(settings.nodeDownTimeout());
         replica.observeNothing();
         CommandLog current = log;
-        operations.submit(() -> join(current));
+        long limitMillis = settings.nodeDownTimeout().toMillis();
+        operations.submit(() -> operations.then(operations.within(hold.inEffect(), limitMillis), () -> join(current)));
     }
 
     @Override

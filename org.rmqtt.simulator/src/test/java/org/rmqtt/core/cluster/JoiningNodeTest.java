@@ -15,6 +15,7 @@ import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.simulator.kernel.SimExecutor;
 
 /** What happens to others while a node is on its way into the cluster. */
 class JoiningNodeTest {
@@ -69,8 +70,13 @@ class JoiningNodeTest {
             }
             return null;
         });
-        nodes.apply(new Command.NodeDown(nodes.ref(2), 1));
+        SimExecutor loop = nodes.node(2).loop().thread();
+        loop.setStalled(true);
+        nodes.net().commit(new Command.NodeDown(nodes.ref(2), 1));
+        nodes.hop();
+        loop.setStalled(false);
         nodes.awaitMember(2);
+
         assertThat(held).as("when the others hear that it is back").containsExactly(true);
         nodes.until("its publishers go on", client::isRead);
     }
