@@ -6,6 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.logging.SimLogging;
+import org.slf4j.event.Level;
 
 /** The scheduler of a scripted test. {@code -Drmqtt.test.seed=N} runs the same scripts in another thread order. */
 public final class TestScheduler {
@@ -13,9 +15,15 @@ public final class TestScheduler {
 
     private TestScheduler() {}
 
-    /** A scheduler with a fixed seed. */
+    /** A scheduler with a fixed seed. A logged error fails its run. */
     public static Scheduler create() {
-        return new Scheduler(Long.getLong("rmqtt.test.seed", 1));
+        Scheduler scheduler = new Scheduler(Long.getLong("rmqtt.test.seed", 1));
+        SimLogging.use((level, template, text, cause) -> {
+            if (level == Level.ERROR) {
+                scheduler.fail(new AssertionError(text.get(), cause));
+            }
+        });
+        return scheduler;
     }
 
     /** Runs events until a condition holds, which must not run events itself. */
