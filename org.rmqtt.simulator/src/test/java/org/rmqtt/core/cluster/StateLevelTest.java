@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
@@ -36,17 +36,20 @@ class StateLevelTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {1, 2})
-    void nodesThatRestartTogetherTakeOverALogOfAnOldLevel(int level) {
-        nodes.all().forEach(node -> nodes.apply(new Command.NodeUp(node.id, node.id, 1, OLD_MAX_LEVEL, 1)));
+    @CsvSource({"1, 3", "2, 3", "1, 4", "2, 4"})
+    void nodesThatRestartTogetherTakeOverALogOfAnOldLevel(int level, int oldNodes) {
+        // a fourth node does not come back
+        for (long id = 1; id <= oldNodes; id++) {
+            nodes.apply(new Command.NodeUp(id, id, 1, OLD_MAX_LEVEL, 1));
+        }
         nodes.apply(new Command.SetLevel(level));
         List<NodeRef> old = nodes.net().committed.with(BrokerState::nodes);
         for (int i = 0; i < TestCluster.CLIENTS.size(); i++) {
             String client = TestCluster.CLIENTS.get(i);
-            nodes.apply(
-                    new Command.Claim(old.get(i % 3), client, i + 1, false, BrokerState.NEVER_EXPIRES, null, 100, 1));
+            nodes.apply(new Command.Claim(
+                    old.get(i % oldNodes), client, i + 1, false, BrokerState.NEVER_EXPIRES, null, 100, 1));
             nodes.subscribe(client, "t", QoS.AT_LEAST_ONCE);
-            if (i % 2 == 0) {
+            if (i < TestCluster.CLIENTS.size() / 2) {
                 nodes.disconnect(client);
             }
         }
