@@ -23,9 +23,12 @@ import java.util.zip.CRC32C;
  * @param salt a random number that is in every check sum, so that nothing a client sends is ever taken for an entry
  * @param first not above the number of any record in the file
  */
-record Header(long id, long covers, long salt, long first) {
+record Header(long id, long covers, long salt, long first, int version) {
     private static final long MAGIC = 0x524D_5154_544A_4E4CL;
-    private static final int VERSION = 1;
+    /** Version 2 has the same layout as 1. It stops release b10a2f72, which would drop the inbox records that it cannot place. */
+    private static final int VERSION = 2;
+
+    private static final int FIRST_VERSION = 1;
     private static final int COPY_BYTES = 64;
     private static final int SECOND_COPY = 4096;
 
@@ -33,6 +36,15 @@ record Header(long id, long covers, long salt, long first) {
     static final int BYTES = SECOND_COPY + COPY_BYTES;
 
     private static final String SUFFIX = ".segment";
+
+    Header(long id, long covers, long salt, long first) {
+        this(id, covers, salt, first, VERSION);
+    }
+
+    /** Whether this release may append to the file. */
+    boolean isCurrent() {
+        return version == VERSION;
+    }
 
     String name() {
         return name(id);
@@ -62,7 +74,7 @@ record Header(long id, long covers, long salt, long first) {
 
     private void write(ByteBuffer target) {
         ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES);
-        copy.putLong(MAGIC).putInt(VERSION).putInt(0);
+        copy.putLong(MAGIC).putInt(version).putInt(0);
         copy.putLong(id).putLong(covers).putLong(salt).putLong(first);
         copy.putInt(12, sum(copy.array()));
         target.put(copy.array());
@@ -93,10 +105,10 @@ record Header(long id, long covers, long salt, long first) {
             return null;
         }
         int version = copy.getInt(8);
-        if (version != VERSION) {
+        if (version < FIRST_VERSION || version > VERSION) {
             throw new IOException(where + " has format " + version + ", and this release reads " + VERSION
                     + ": start the release that has written it, or move the folder away to begin without its sessions");
         }
-        return new Header(copy.getLong(16), copy.getLong(24), copy.getLong(32), copy.getLong(40));
+        return new Header(copy.getLong(16), copy.getLong(24), copy.getLong(32), copy.getLong(40), version);
     }
 }

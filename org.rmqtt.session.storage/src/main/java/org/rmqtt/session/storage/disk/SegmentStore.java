@@ -242,7 +242,10 @@ final class SegmentStore implements Closeable {
             latest.file.force();
             isSpoiled = false;
         }
-        if (latest != null && latest.length < segmentBytes && latest.reaches(group.last())) {
+        if (latest != null
+                && latest.header.isCurrent()
+                && latest.length < segmentBytes
+                && latest.reaches(group.last())) {
             return latest;
         }
         Header header = header(latest == null ? 1 : latest.header.covers() + 1, group.first());

@@ -120,16 +120,32 @@ class DamageTest {
     }
 
     @Test
+    void aSegmentOfTheFirstFormatIsReadAndNotAppendedTo() throws IOException {
+        write(1, 1);
+        var before = found();
+        byte[] whole = Files.readAllBytes(file);
+        ByteBuffer header = ByteBuffer.wrap(whole);
+        header.putInt(8, 1);
+        header.putInt(12, Header.sum(Arrays.copyOf(whole, 64)));
+        Files.write(file, whole);
+
+        assertThat(found()).isEqualTo(before);
+        assertThat(Files.readAllBytes(file)).isEqualTo(whole);
+        byte[] next = Files.readAllBytes(file.resolveSibling("0000000000000002.segment"));
+        assertThat(ByteBuffer.wrap(next).getInt(8)).isEqualTo(2);
+    }
+
+    @Test
     void aNewerFormatIsRefusedWithWhatToDo() throws IOException {
         write(1, 1);
         byte[] whole = Files.readAllBytes(file);
         ByteBuffer header = ByteBuffer.wrap(whole);
-        header.putInt(8, 2);
+        header.putInt(8, 3);
         header.putInt(12, Header.sum(Arrays.copyOf(whole, 64)));
         Files.write(file, whole);
         assertThatThrownBy(this::found)
                 .hasMessageContaining(file.toString())
-                .hasMessageContaining("format 2")
+                .hasMessageContaining("format 3")
                 .hasMessageContaining("start the release that has written it");
         assertThat(Files.readAllBytes(file)).isEqualTo(whole);
     }
