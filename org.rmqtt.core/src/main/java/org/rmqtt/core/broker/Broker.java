@@ -314,7 +314,8 @@ public final class Broker implements AutoCloseable {
         return keeper;
     }
 
-    BroadcastNode broadcast() {
+    /** The node as a member of a broadcast cluster. */
+    public BroadcastNode broadcast() {
         return broadcast;
     }
 

@@ -257,7 +257,7 @@ public final class StateReplica implements StateMachine, StateLog {
     public void restore(InputStream in) throws IOException {
         BrokerState restored = BrokerState.read(in, NOBODY);
         List<Pending> lost;
-        long appliedBefore = applied;
+
         synchronized (lock) {
             bookmark.set("");
             BrokerState before = state;
@@ -276,22 +276,15 @@ public final class StateReplica implements StateMachine, StateLog {
         }
         // what was applied inside the snapshot has no reply here, and is submitted again
         for (Pending waiting : lost) {
-            if (waiting.command() instanceof Command.Claim claim && mayBeOvertaken(claim, appliedBefore)) {
-                waiting.reply().onReply(new CommandReply.Refused(Reason.UNAVAILABLE));
+            if (waiting.command() instanceof Command.Claim claim) {
+                // except a claim, which must not be applied twice; if it is still to come, it is an orphan then
+                waiting.reply()
+                        .onReply(Objects.requireNonNullElse(
+                                restored.grantOf(claim), new CommandReply.Refused(Reason.UNAVAILABLE)));
             } else {
                 submit(waiting.command(), waiting.reply());
             }
         }
-    }
-
-    /** Whether another connection of the client has been granted a claim after an index. */
-    private boolean mayBeOvertaken(Command.Claim claim, long index) {
-        ClientRecord client = state.client(claim.clientId());
-        return client != null
-                && client.epoch() > index
-                && (!client.isOnline()
-                        || client.connectionId() != claim.connectionId()
-                        || !client.owner().equals(claim.origin()));
     }
 
     @Override

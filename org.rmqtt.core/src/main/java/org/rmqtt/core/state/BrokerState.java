@@ -251,6 +251,11 @@ public final class BrokerState {
         return data.clients.get(clientId);
     }
 
+    /** The reply to a claim that has been granted and still holds, or null. */
+    public CommandReply grantOf(Command.Claim claim) {
+        return clients.grantOf(claim);
+    }
+
     /** All clients, in no order. */
     public Collection<ClientRecord> clients() {
         return Collections.unmodifiableCollection(data.clients.values());

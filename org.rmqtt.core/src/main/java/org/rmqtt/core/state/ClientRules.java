@@ -18,15 +18,23 @@ final class ClientRules {
 
     // ---- claims
 
-    CommandReply claim(Command.Claim command) {
+    /** The reply to a claim that has been granted and still holds, or null. */
+    CommandReply grantOf(Command.Claim command) {
         ClientRecord client = data.clients.get(command.clientId());
-        if (client != null
+        boolean holds = client != null
                 && client.connectionId == command.connectionId()
                 && client.claimReply instanceof CommandReply.Claimed
                 && client.online
-                && client.owner.equals(command.origin())) {
-            return client.claimReply;
+                && client.owner.equals(command.origin());
+        return holds ? client.claimReply : null;
+    }
+
+    CommandReply claim(Command.Claim command) {
+        CommandReply granted = grantOf(command);
+        if (granted != null) {
+            return granted;
         }
+        ClientRecord client = data.clients.get(command.clientId());
         NodeRef old = client == null ? null : client.owner;
         boolean present = client != null && !command.cleanStart() && !(client.online && client.expirySeconds == 0);
         if (client != null) {

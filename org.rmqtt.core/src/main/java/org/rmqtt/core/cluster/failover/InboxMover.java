@@ -448,6 +448,8 @@ public final class InboxMover implements StateObserver, Inboxes {
             return false;
         }
 
+        // a snapshot tells no observer what has changed
+        keeper.placed(client);
         boolean isHere = client.owner().id() == ownNode;
         if (isHere && session != null && isOfTerm(session, place)) {
             StateInstaller.adopt(client, session);
