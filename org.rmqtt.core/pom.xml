@@ -34,8 +34,8 @@
   </dependencies>
 
   <properties>
-    <!-- whole brokers, clusters of them and long simulations: verify runs them, test does not -->
-    <slow.tests>**/core/broker/*Test, **/core/cluster/**/*Test, **/*SimulationTest</slow.tests>
+    <!-- whole brokers and long simulations: verify runs them, test does not -->
+    <slow.tests>**/core/broker/*Test, **/*SimulationTest</slow.tests>
     <!-- counts that .ci/soak raises -->
     <rmqtt.simulation.seeds>200</rmqtt.simulation.seeds>
   </properties>

@@ -14,13 +14,14 @@ import org.rmqtt.simulator.world.SimNode;
  * One fault of a schedule.
  *
  * @param startMillis from the start of the workload
- * @param seed decides whom it hits and how, so that leaving out one fault does not change the others
+ * @param target the index of the node that it hits, unless it hits the leader
+ * @param seed decides how it hits, so that leaving out one fault does not change the others
  */
-record Fault(FaultKind kind, long startMillis, long durationMillis, long seed) {
+record Fault(FaultKind kind, long startMillis, long durationMillis, int target, long seed) {
     /** Begins the fault; returns what ends it. */
     Runnable begin(SimCluster cluster) {
         Dice dice = new Dice(seed);
-        SimNode any = dice.pick(cluster.nodes());
+        SimNode any = cluster.nodes().get(target);
         SimNode node = dice.oneIn(4) && cluster.log().leader() != 0
                 ? cluster.node(cluster.log().leader())
                 : any;
@@ -73,7 +74,13 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, long seed) {
             return () -> {};
         }
         SimExecutor loop = process.loop(dice.below(process.all().size())).thread();
-        return during((dice.oneIn(4) && node.applier() != null ? node.applier() : loop)::setStalled);
+        SimExecutor thread = dice.oneIn(4) && node.applier() != null ? node.applier() : loop;
+        if (dice.oneIn(2)) {
+            thread.setStalled(true);
+        } else {
+            thread.stallAfter(dice.between(1, 8));
+        }
+        return () -> thread.setStalled(false);
     }
 
     private static Runnable oneWay(SimCluster cluster, long from, long to) {

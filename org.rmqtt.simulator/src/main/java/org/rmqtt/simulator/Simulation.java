@@ -25,6 +25,9 @@ public final class Simulation {
     private static final long RECOVERY_MILLIS = 90_000;
     private static final long POLL_MILLIS = 500;
 
+    /** A fault may wait so long for a delicate moment. */
+    private static final long AMBUSH_MILLIS = 2000;
+
     /** Late duplicates get this long to arrive. */
     private static final long GRACE_MILLIS = 3000;
 
@@ -35,6 +38,9 @@ public final class Simulation {
     private final List<Fault> faults = new ArrayList<>();
     private final Set<Integer> skipped;
     private final boolean stallsAtCommits;
+
+    /** Faults that begin as soon as a repeated message is acknowledged. */
+    private final List<Fault> inAmbush = new ArrayList<>();
 
     /**
      * What a run has shown.
@@ -71,11 +77,16 @@ public final class Simulation {
         swarm.removeIf(kind -> kind != always && dice.oneIn(2));
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         long start = 0;
+        int target = 0;
         for (int i = dice.between(2, 8); i > 0; i--) {
             // a fault often hits while the cluster is still reacting to the one before
             start = dice.oneIn(3) ? (start + dice.below(3000)) % WORKLOAD_MILLIS : dice.below(WORKLOAD_MILLIS);
             long duration = dice.between(1, dice.pick(List.of(100, 2000, 8000, 15_000)));
-            faults.add(new Fault(dice.pick(swarm), start + POLL_MILLIS, duration, dice.next()));
+            target = dice.oneIn(2) ? target : dice.below(settings.nodes());
+            faults.add(new Fault(dice.pick(swarm), start + POLL_MILLIS, duration, target, dice.next()));
+        }
+        if (swarm.contains(FaultKind.SLOW_DISK) && dice.oneIn(2)) {
+            faults.add(new Fault(FaultKind.SLOW_DISK, POLL_MILLIS, WORKLOAD_MILLIS, target, dice.next()));
         }
     }
 
@@ -107,18 +118,20 @@ public final class Simulation {
 
     private void injectFaults() {
         workload.setActive(true);
+        workload.clients()
+                .forEach(client ->
+                        client.onRepeatAcknowledged(() -> List.copyOf(inAmbush).forEach(this::begin)));
         long end = WORKLOAD_MILLIS;
         for (int i = 0; i < faults.size(); i++) {
             if (!skipped.contains(i)) {
                 schedule(faults.get(i));
-                end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + POLL_MILLIS);
+                end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + AMBUSH_MILLIS);
             }
         }
         long activeUntil = scheduler.millis() + end;
         cluster.log().onCommit(command -> {
-            boolean isMembership = command instanceof Command.NodeUp || command instanceof Command.NodeDown;
-            if (scheduler.millis() < activeUntil && (isMembership || dice.oneIn(10))) {
-                stirAtCommit(isMembership);
+            if (scheduler.millis() < activeUntil) {
+                stirAt(command);
             }
         });
         scheduler.runFor(end);
@@ -126,25 +139,44 @@ public final class Simulation {
     }
 
     private void schedule(Fault fault) {
-        int lead = new Dice(fault.seed()).pick(List.of(2, 10, 50));
+        Dice its = new Dice(~fault.seed());
+        int lead = its.pick(List.of(2, 10, 50));
+        long wait = its.oneIn(2) ? AMBUSH_MILLIS : 0;
         scheduler.afterMillis(fault.startMillis() - lead, () -> workload.stir(2 * lead));
-        scheduler.afterMillis(fault.startMillis() + fault.durationMillis() - lead, () -> workload.stir(2 * lead));
         scheduler.afterMillis(fault.startMillis(), () -> {
+            inAmbush.add(fault);
+            if (wait > 0) {
+                scheduler.afterMillis(wait - lead, () -> workload.stir(2 * lead));
+            }
+            scheduler.afterMillis(wait, () -> begin(fault));
+        });
+    }
+
+    private void begin(Fault fault) {
+        if (inAmbush.remove(fault)) {
             Runnable end = fault.begin(cluster);
+            scheduler.afterMillis(fault.durationMillis() - 5, () -> workload.stir(10));
             scheduler.afterMillis(fault.durationMillis(), () -> {
                 cluster.note("FAULT " + fault.kind() + " ends");
                 end.run();
             });
-        });
+        }
     }
 
-    /** The nodes learn of a command at different times, and their loops later still. */
-    private void stirAtCommit(boolean isMembership) {
-        if (isMembership) {
+    /** The nodes learn of a command at different times, their loops later still, and clients act meanwhile. */
+    private void stirAt(Command command) {
+        SimNode node = dice.pick(cluster.nodes());
+        if (command instanceof Command.NodeUp || command instanceof Command.NodeDown) {
             workload.stir(10);
+        } else if (command instanceof Command.Keep keep
+                && dice.oneIn(keep.copies().size() == 1 ? 2 : 10)) {
+            node = cluster.node(keep.origin().id());
+            workload.bounce(dice.pick(keep.inboxes()).clientId(), node);
+        } else if (!dice.oneIn(10)) {
+            return;
         }
         if (stallsAtCommits) {
-            scheduler.afterMillis(dice.between(1, 300), Fault.stall(dice.pick(cluster.nodes()), dice));
+            scheduler.afterMillis(dice.between(1, 300), Fault.stall(node, dice));
         }
     }
 

@@ -7,6 +7,7 @@ import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
 
 /** The clients of a run: they publish in bursts, move between nodes, and reconnect when their node is gone or silent. */
 final class Workload {
@@ -33,6 +34,9 @@ final class Workload {
         long heardMillis;
         long offlineUntil;
 
+        /** It stays where it is until a command concerns it. */
+        final boolean isSedentary = dice.oneIn(3);
+
         Actor(SimClient client) {
             this.client = client;
         }
@@ -56,6 +60,9 @@ final class Workload {
         }
 
         void move() {
+            if (!isActive) {
+                return;
+            }
             switch (dice.below(4)) {
                 case 0 -> client.disconnect();
                 case 1 -> client.close();
@@ -133,8 +140,31 @@ final class Workload {
         }
     }
 
+    /** A client goes from a node to another one, returns and leaves again, without waiting for an answer. */
+    void bounce(String clientId, SimNode home) {
+        SimNode away = dice.pick(cluster.nodes());
+        int stepMillis = dice.between(2, 60);
+        actors.stream()
+                .map(actor -> actor.client)
+                .filter(client -> client.id().equals(clientId))
+                .forEach(client -> {
+                    for (int i = 0; i < 3; i++) {
+                        SimNode next = i == 1 ? home : away;
+                        scheduler.afterMillis((long) i * stepMillis, () -> {
+                            client.close();
+                            client.connect(next);
+                        });
+                    }
+                });
+    }
+
     private void burst() {
-        SimClient publisher = dice.pick(publishers).client;
+        Actor actor = dice.pick(publishers);
+        SimClient publisher = actor.client;
+        if (isActive && !actor.isSedentary && dice.oneIn(5)) {
+            // it leaves with messages in flight
+            scheduler.after(1000L * dice.below(dice.pick(List.of(3000, 30_000, 300_000))), actor::move);
+        }
         for (int i = dice.between(1, 8); i > 0 && isActive && messages < MAX_MESSAGES; i--) {
             QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
             String text = publisher.id() + " q" + qos.value() + " " + ++messages;
@@ -149,7 +179,7 @@ final class Workload {
         // some return at once, before the first move is complete
         for (int i = dice.oneIn(4) ? 3 : 1; i > 0; i--) {
             scheduler.after((i - 1) * 1000L * dice.below(20_000), () -> {
-                if (isActive) {
+                if (!actor.isSedentary) {
                     actor.move();
                 }
             });

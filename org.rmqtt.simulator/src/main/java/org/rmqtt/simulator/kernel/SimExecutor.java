@@ -29,6 +29,9 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
     private boolean isShutDown;
     private long blockedUntil;
 
+    /** How many more tasks it runs before it stalls; 0 if it is not going to. */
+    private int tasksUntilStall;
+
     SimExecutor(SimProcess process, String name, boolean modelsBlocking) {
         this.scheduler = process.scheduler;
         this.process = process;
@@ -43,7 +46,13 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
     /** A stalled thread runs nothing, while the rest of its process goes on. */
     public final void setStalled(boolean stalled) {
         isStalled = stalled;
+        tasksUntilStall = 0;
         wake();
+    }
+
+    /** Stalls after so many more tasks, and so as a rule in the middle of some work. */
+    public final void stallAfter(int taskCount) {
+        tasksUntilStall = taskCount;
     }
 
     /** Whether it has nothing to run now; timers do not count. */
@@ -101,6 +110,9 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
                 int count = scheduler.dice().oneIn(4) ? 1 : MAX_TASKS_IN_A_TURN;
                 while (count-- > 0 && !tasks.isEmpty() && mayRun() && blockedUntil <= scheduler.now()) {
                     tasks.remove().run();
+                    if (tasksUntilStall > 0 && --tasksUntilStall == 0) {
+                        isStalled = true;
+                    }
                 }
             } catch (SimProcess.Killed e) {
                 // the process has died while this thread was blocked

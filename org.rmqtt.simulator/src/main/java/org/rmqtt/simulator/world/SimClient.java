@@ -54,6 +54,7 @@ public final class SimClient {
     private int lastPacketId;
     private boolean isSubscribed = true;
     private boolean isDeaf;
+    private Runnable onRepeatAcknowledged = () -> {};
 
     /** Null while there is none. */
     private SimConnection connection;
@@ -112,6 +113,7 @@ public final class SimClient {
     private static final class Outgoing {
         final Published message;
         boolean isReleased;
+        boolean isRepeated;
 
         Outgoing(Published message) {
             this.message = message;
@@ -131,6 +133,11 @@ public final class SimClient {
     public SimClient withWill(QoS qos) {
         willQos = qos;
         return this;
+    }
+
+    /** Sets what runs when a QoS 2 message is acknowledged that the client has had to send again. */
+    public void onRepeatAcknowledged(Runnable action) {
+        onRepeatAcknowledged = action;
     }
 
     /** The text of the will of a connection. */
@@ -331,6 +338,9 @@ public final class SimClient {
             if (!sent.isReleased) {
                 sent.isReleased = true;
                 acknowledged.add(sent.message);
+                if (sent.isRepeated) {
+                    onRepeatAcknowledged.run();
+                }
             }
             write(new PubRel(rec.packetId()));
         } else if (packet instanceof PubComp comp) {
@@ -367,6 +377,7 @@ public final class SimClient {
         if (!isSubscribed) {
             write(new Subscribe(SUBSCRIBE_ID, List.copyOf(subscriptions), PropertySet.NONE));
         }
+        inFlight.values().forEach(sent -> sent.isRepeated = true);
         inFlight.forEach((packetId, sent) ->
                 write(sent.isReleased ? new PubRel(packetId) : packet(packetId, sent.message, true)));
     }

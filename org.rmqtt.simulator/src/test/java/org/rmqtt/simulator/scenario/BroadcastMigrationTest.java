@@ -12,13 +12,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.junit.platform.commons.support.ReflectionSupport;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.broadcast.BroadcastNode;
-import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
@@ -67,10 +65,8 @@ class BroadcastMigrationTest extends ClusterScenario {
         ports.remove(node);
     }
 
-    /** A plug-in gets this as an OSGi service; the broker has no public accessor. */
     private BroadcastNode broadcast(long node) {
-        return (BroadcastNode) ReflectionSupport.invokeMethod(
-                ReflectionSupport.findMethod(Broker.class, "broadcast").orElseThrow(), broker(node));
+        return broker(node).broadcast();
     }
 
     /** The network of the broadcast plug-in on one node: reliable between the nodes that have not left. */

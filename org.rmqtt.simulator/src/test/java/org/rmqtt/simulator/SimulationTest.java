@@ -1,0 +1,79 @@
+package org.rmqtt.simulator;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The gate's seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
+class SimulationTest {
+    private static final int SEEDS_IN_A_BLOCK = 100;
+
+    private static List<String> simulate(int exitCode, String... arguments) {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        int status = Simulate.run(new PrintStream(bytes, true, UTF_8), arguments);
+        assertThat(status).as(bytes.toString(UTF_8)).isEqualTo(exitCode);
+        return bytes.toString(UTF_8).lines().toList();
+    }
+
+    private static String last(List<String> lines) {
+        return lines.get(lines.size() - 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    void thePromisesHoldUnderTheDefaultFaults(int block) {
+        String seed = String.valueOf(1 + block * SEEDS_IN_A_BLOCK);
+
+        assertThat(last(simulate(0, "--seed", seed, "--runs", String.valueOf(SEEDS_IN_A_BLOCK))))
+                .matches("100 runs, 0 failed, trace [0-9a-f]{16}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"terminate", "update", "storage-restart", "full-disk"})
+    void thePromisesHoldDuringMaintenance(String kind) {
+        assertThat(last(simulate(0, "--runs", "50", "--with", kind, "--without", "crash,power,pause,partition")))
+                .startsWith("50 runs, 0 failed");
+    }
+
+    @Test
+    void aSeedDecidesTheWholeRunWhetherItIsNarratedOrNot() {
+        String first = last(simulate(0, "--seed", "7", "--runs", "5"));
+
+        assertThat(last(simulate(0, "--seed", "7", "--runs", "5", "--verbose"))).isEqualTo(first);
+        assertThat(last(simulate(0, "--seed", "8", "--runs", "5"))).isNotEqualTo(first);
+    }
+
+    @Test
+    void theFaultsReachTheRarePaths() {
+        assertThat(String.join("\n", simulate(0, "--runs", "50", "--coverage")))
+                .contains("is declared down", "has declared this node down", "was out of touch");
+    }
+
+    /** A single node cannot survive the loss of its disk. */
+    @Test
+    void aFailureIsShrunkAndReplaysFromItsCommand() {
+        List<String> lines = simulate(
+                1,
+                "--runs",
+                "200",
+                "--stop-after",
+                "1",
+                "--with",
+                "wipe",
+                "--without",
+                "crash,power,pause,stall,slow-disk,partition");
+        String failure = lines.get(1);
+        String replay = lines.get(2);
+
+        assertThat(replay).contains("--skip");
+        assertThat(simulate(1, replay.substring(replay.indexOf("--seed")).split(" ")))
+                .anyMatch(
+                        line -> line.startsWith(failure.substring(0, failure.indexOf(':', failure.indexOf(':') + 1))));
+    }
+}
