@@ -50,7 +50,7 @@ public final class GivingUp {
 
     private static String refusal(BrokerState state, Collection<Long> nodes) {
         if (state.level() < BrokerState.KEEPS_INBOXES) {
-            return "this node is in no cluster that replicates sessions";
+            return "no session has copies on other nodes: this node is in no Raft cluster";
         }
         List<Long> up =
                 state.nodes().stream().map(NodeRef::id).filter(nodes::contains).toList();
