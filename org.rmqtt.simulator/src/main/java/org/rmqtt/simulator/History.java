@@ -122,6 +122,17 @@ final class History {
         return Optional.empty();
     }
 
+    /** A message that a client had acknowledged when it had so many deliveries, and has received again since. */
+    static Optional<String> redelivery(SimClient client, int acknowledged) {
+        List<String> received = client.received();
+        Set<String> before = new HashSet<>(received.subList(0, acknowledged));
+        return received.stream()
+                .skip(acknowledged)
+                .filter(before::contains)
+                .findFirst()
+                .map(text -> "resurrected: " + client.id() + " got '" + text + "' long after it had acknowledged it");
+    }
+
     private Optional<String> duplicateInGroup() {
         Set<String> seen = new HashSet<>();
         return deliveriesToGroup().stream()

@@ -105,6 +105,7 @@ public final class Simulation {
             workload.connect();
             injectFaults();
             judge();
+            audit();
         } catch (Scheduler.Failure e) {
             failure = e.getCause();
         } catch (AssertionError e) {
@@ -125,7 +126,7 @@ public final class Simulation {
         for (int i = 0; i < faults.size(); i++) {
             if (!skipped.contains(i)) {
                 schedule(faults.get(i));
-                end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + AMBUSH_MILLIS);
+                end = Math.max(end, faults.get(i).startMillis() + faults.get(i).durationMillis() + 2 * AMBUSH_MILLIS);
             }
         }
         long activeUntil = scheduler.millis() + end;
@@ -159,6 +160,10 @@ public final class Simulation {
             scheduler.afterMillis(fault.durationMillis(), () -> {
                 cluster.note("FAULT " + fault.kind() + " ends");
                 end.run();
+                // the other nodes are busy when one returns
+                for (int i = stallsAtCommits ? dice.below(4) : 0; i > 0; i--) {
+                    stall(dice.pick(cluster.nodes()), 1500);
+                }
             });
         }
     }
@@ -176,8 +181,12 @@ public final class Simulation {
             return;
         }
         if (stallsAtCommits) {
-            scheduler.afterMillis(dice.between(1, 300), Fault.stall(node, dice));
+            stall(node, 300);
         }
+    }
+
+    private void stall(SimNode node, int maxMillis) {
+        scheduler.afterMillis(dice.between(1, maxMillis), Fault.stall(node, dice));
     }
 
     private void judge() {
@@ -196,6 +205,28 @@ public final class Simulation {
             if (problem.isPresent()) {
                 throw new AssertionError(problem.get());
             }
+        }
+    }
+
+    /**
+     * A follower's replica can be wrong without any client noticing. So the node of one client loses power when everything has been
+     * acknowledged, after which nothing may be delivered again.
+     */
+    private void audit() {
+        List<SimClient> clients = workload.clients();
+        List<Integer> before =
+                clients.stream().map(client -> client.deliveries().size()).toList();
+        List<SimClient.Visit> visits = dice.pick(clients).visits();
+        SimNode node = cluster.node(visits.get(visits.size() - 1).node());
+        cluster.note("AUDIT: node" + node.id() + " loses power");
+        node.losePower();
+        clients.stream().filter(SimClient::isBrokerSilent).forEach(client -> client.drop(false));
+        scheduler.runFor(cluster.settings().downTimeout().toMillis() + GRACE_MILLIS);
+        judge();
+        for (int i = 0; i < clients.size(); i++) {
+            History.redelivery(clients.get(i), before.get(i)).ifPresent(problem -> {
+                throw new AssertionError(problem);
+            });
         }
     }
 
