@@ -17,9 +17,6 @@ public final class SystemEnvironment implements Environment {
     /** The only instance. */
     public static final Environment INSTANCE = new SystemEnvironment();
 
-    /** A system property that fixes the seed of the topic hashes, so that a simulation can be replayed. */
-    public static final String HASH_SEED_PROPERTY = "rmqtt.topic.hash.seed";
-
     private static final long TIMER_IDLE_SECONDS = 10;
 
     private final ScheduledThreadPoolExecutor timer = newPool("rmqtt-timer", 1);
@@ -28,11 +25,6 @@ public final class SystemEnvironment implements Environment {
         // an idle thread would keep the classes of a stopped bundle alive
         timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
         timer.allowCoreThreadTimeOut(true);
-    }
-
-    /** A seed for hash functions that clients must not be able to predict. */
-    public static long hashSeed() {
-        return Long.getLong(HASH_SEED_PROPERTY, INSTANCE.randomLong());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package org.rmqtt.core.topic;
 
 import java.util.SplittableRandom;
-import org.rmqtt.core.loop.SystemEnvironment;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * One level of a topic in two numbers. A <i>short</i> level, of at most sixteen characters from U+0001 to U+007F, is those
@@ -17,7 +17,10 @@ final class LevelBits {
 
     static final long ANY_HIGH = 0;
 
-    private static final SplittableRandom SEEDS = new SplittableRandom(SystemEnvironment.hashSeed());
+    /** Clients must not be able to predict the hashes. The property fixes them, so that a simulation can be replayed. */
+    private static final SplittableRandom SEEDS = new SplittableRandom(
+            Long.getLong("rmqtt.topic.hash.seed", ThreadLocalRandom.current().nextLong()));
+
     private static final long SEED = SEEDS.nextLong();
     private static final long FACTOR = odd();
     private static final long OTHER_SEED = SEEDS.nextLong();

@@ -105,6 +105,9 @@ class ArchitectureIT {
     void theCoreHasNoClocksThreadsBlockingOrRandomnessOfItsOwn() {
         noClasses()
                 .that(SIMULATED)
+                .and()
+                // its seed is a system property in a simulation
+                .doNotHaveSimpleName("LevelBits")
                 .should()
                 .accessTargetWhere(describe("it bypasses the Environment", ArchitectureIT::bypassesTheEnvironment))
                 .check(ALL);
@@ -140,22 +143,23 @@ class ArchitectureIT {
         noClasses()
                 .that(SIMULATED)
                 .and()
-                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker|HookRegistrar|LevelBits)(\\$.*)?")
+                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker|HookRegistrar)(\\$.*)?")
                 .should()
                 .dependOnClassesThat()
                 .haveFullyQualifiedName("org.rmqtt.core.loop.SystemEnvironment")
                 .check(ALL);
     }
 
-    /** One replication mechanism: an inbox works without a cluster, and replication works without sessions. */
+    /** An inbox works without a cluster, and replication without sessions. Other bundles embed {@code topic}. */
     @ParameterizedTest
     @CsvSource({
         "env, env",
+        "topic, topic",
         "journal, env|journal|wire",
         "inbox, env|journal|wire|memory|metrics|routing|delivery|inbox",
         "replication, env|journal|wire|memory|state|log|inbox|replication"
     })
-    void durabilityPackagesDependOnLowerOnesOnly(String name, String allowed) {
+    void packagesDependOnLowerOnesOnly(String name, String allowed) {
         noClasses()
                 .that()
                 .resideInAPackage("org.rmqtt.core." + name)

@@ -3,7 +3,6 @@ package org.rmqtt.simulator.kernel;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.rmqtt.core.loop.SystemEnvironment;
 
 /** Simulated time, and the one queue of events from which everything runs. One seed decides the whole order. Single-threaded. */
 public final class Scheduler {
@@ -41,7 +40,7 @@ public final class Scheduler {
     }
 
     static {
-        System.setProperty(SystemEnvironment.HASH_SEED_PROPERTY, "1");
+        System.setProperty("rmqtt.topic.hash.seed", "1");
     }
 
     /** Time starts at 0. */
