@@ -14,11 +14,21 @@ final class Imports {
 
     /** One session, not yet said for any log. */
     record Session(ClientRecord client, Obligation pendingWill, List<Command.Filter> filters, boolean online) {
-        Command.Import command(NodeRef origin, boolean returning, long nowMillis) {
+        /** For a standalone log. */
+        Command.Import command(NodeRef origin, long nowMillis) {
+            return command(origin, client.connectionId(), false, nowMillis);
+        }
+
+        /** For a cluster, which must not take it for a repeat of what an earlier incarnation has imported. */
+        Command.Import joining(NodeRef origin, boolean returning, long nowMillis) {
+            return command(origin, client.connectionId() + origin.incarnation(), returning, nowMillis);
+        }
+
+        private Command.Import command(NodeRef origin, long connectionId, boolean returning, long nowMillis) {
             return new Command.Import(
                     origin,
                     client.clientId(),
-                    client.connectionId(),
+                    connectionId,
                     online,
                     client.timeMillis(),
                     client.expirySeconds(),

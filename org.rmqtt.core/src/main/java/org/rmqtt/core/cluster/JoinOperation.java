@@ -189,7 +189,7 @@ final class JoinOperation {
         Map<String, CommandReply> replies = new ConcurrentHashMap<>();
         CompletableFuture<Void> answered = Futures.forAll(
                 batch,
-                (session, done) -> cluster.replica.submit(session.command(self, returning != null, now), reply -> {
+                (session, done) -> cluster.replica.submit(session.joining(self, returning != null, now), reply -> {
                     replies.put(session.client().clientId(), reply);
                     done.run();
                 }));

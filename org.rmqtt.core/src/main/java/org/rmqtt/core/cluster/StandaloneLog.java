@@ -160,7 +160,7 @@ final class StandaloneLog {
 
     private void importAll(List<Imports.Session> sessions) {
         long now = parts.env().currentTimeMillis();
-        sessions.forEach(session -> apply(session.command(self, false, now)));
+        sessions.forEach(session -> apply(session.command(self, now)));
     }
 
     private void apply(Command command) {

@@ -454,7 +454,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (isHere && session != null && isOfTerm(session, place)) {
             StateInstaller.adopt(client, session);
             session.loop().execute(() -> placed(session));
-        } else if (isHere && session != null && !session.isReplicated() && place.term() == place.id()) {
+        } else if (isHere && session != null && !session.isReplicated() && (place.term() == place.id() || !isMember)) {
             // it has begun here, or this node brings it into the cluster
             StateInstaller.adopt(client, session);
             session.loop().execute(() -> {
