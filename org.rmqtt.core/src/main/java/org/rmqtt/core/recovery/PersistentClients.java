@@ -106,8 +106,8 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     }
 
     /**
-     * The journal that must have the command that was applied last before its client hears of it: a subscription that is
-     * confirmed would be missing in a session that is there again. Null if nothing of the kind was changed. The applier.
+     * The journal that must have the command that was applied last before its client hears of it: a crash would lose a subscription
+     * or a will that has been confirmed. Null if nothing of the kind was changed. The applier.
      */
     public Journal awaited() {
         if (!isPromise) {
@@ -263,6 +263,8 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         } else {
             write(kept, client);
         }
+        // a client that is to make room by connecting does not wait for that room
+        isPromise |= client.will() != null && journal.hasRoom();
     }
 
     /** A session that ends with its connection and has no will leaves nothing behind. */
