@@ -31,7 +31,7 @@ final class History {
         return client.subscriptions().stream().anyMatch(each -> Topics.matches(each.filter(), topic));
     }
 
-    private Stream<SimClient> persistentSubscribers() {
+    Stream<SimClient> persistentSubscribers() {
         return clients.stream().filter(client -> !client.isClean() && !isMember(client));
     }
 
@@ -45,6 +45,14 @@ final class History {
                         .flatMap(client -> missedBy(client).stream())
                         .findFirst())
                 .or(this::missedByGroup);
+    }
+
+    /** A persistent subscriber that is due a message and has not received it. */
+    Optional<SimClient> stillAwaiting(Published message) {
+        return persistentSubscribers()
+                .filter(client ->
+                        wants(client, message.topic()) && !client.received().contains(message.text()))
+                .findFirst();
     }
 
     private Optional<String> missedBy(SimClient subscriber) {
@@ -155,7 +163,7 @@ final class History {
         for (Delivery next : subscriber.deliveries()) {
             String[] words = next.text().split(" ");
             if (next.qos() != QoS.AT_MOST_ONCE && persistent.contains(words[0]) && seen.add(next.text())) {
-                int number = Integer.parseInt(words[2]);
+                int number = Integer.parseInt(words[2].replace(".", ""));
                 Integer before = last.put(words[0] + words[1] + next.topic(), number);
                 if (before != null && before > number) {
                     return Optional.of("order: " + subscriber.id() + " got '" + next.text() + "' after " + before);

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -27,6 +28,8 @@ public final class Simulation {
 
     /** A fault may wait so long for a delicate moment. */
     private static final long AMBUSH_MILLIS = 2000;
+
+    private static final int SHORT_FAULT_MILLIS = 2000;
 
     /** Late duplicates get this long to arrive. */
     private static final long GRACE_MILLIS = 3000;
@@ -76,6 +79,10 @@ public final class Simulation {
         FaultKind always = dice.pick(swarm);
         swarm.removeIf(kind -> kind != always && dice.oneIn(2));
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
+        // without its storage plug-in a node acknowledges from memory
+        if (!swarm.contains(FaultKind.STORAGE_RESTART)) {
+            new Durability(cluster, workload.clients()).watch();
+        }
         long start = 0;
         int target = 0;
         for (int i = dice.between(2, 8); i > 0; i--) {
@@ -143,14 +150,24 @@ public final class Simulation {
         Dice its = new Dice(~fault.seed());
         int lead = its.pick(List.of(2, 10, 50));
         long wait = its.oneIn(2) ? AMBUSH_MILLIS : 0;
-        scheduler.afterMillis(fault.startMillis() - lead, () -> workload.stir(2 * lead));
+        scheduler.afterMillis(fault.startMillis() - lead, () -> prepare(fault, lead));
         scheduler.afterMillis(fault.startMillis(), () -> {
             inAmbush.add(fault);
             if (wait > 0) {
-                scheduler.afterMillis(wait - lead, () -> workload.stir(2 * lead));
+                scheduler.afterMillis(wait - lead, () -> prepare(fault, lead));
             }
             scheduler.afterMillis(wait, () -> begin(fault));
         });
+    }
+
+    /** Clients are busy when a fault begins, and some threads sleep through a short one, with work in hand. */
+    private void prepare(Fault fault, int leadMillis) {
+        workload.stir(2 * leadMillis);
+        if (stallsAtCommits && fault.durationMillis() < SHORT_FAULT_MILLIS) {
+            for (int i = dice.below(4); i > 0; i--) {
+                stall(dice.pick(cluster.nodes()), (int) fault.durationMillis() + SHORT_FAULT_MILLIS);
+            }
+        }
     }
 
     private void begin(Fault fault) {
@@ -191,37 +208,56 @@ public final class Simulation {
 
     private void judge() {
         History history = new History(workload.clients());
-        long deadline = scheduler.millis() + RECOVERY_MILLIS;
-        for (int round = 0; round < 2; round++) {
-            Optional<String> unfinished;
-            do {
-                cluster.nodes().forEach(SimNode::start);
-                scheduler.runFor(round == 0 ? POLL_MILLIS : GRACE_MILLIS);
-                unfinished = history.unfinished().or(this::divergence);
-            } while (unfinished.isPresent() && scheduler.millis() < deadline);
-            Optional<String> problem = unfinished.isPresent()
-                    ? history.violation().or(history::unfinished).or(this::divergence)
-                    : history.violation();
-            if (problem.isPresent()) {
-                throw new AssertionError(problem.get());
-            }
+        for (long millis : List.of(POLL_MILLIS, GRACE_MILLIS)) {
+            finish(
+                    () -> {
+                        cluster.nodes().forEach(SimNode::start);
+                        return history.unfinished().or(this::divergence);
+                    },
+                    millis,
+                    history);
         }
     }
 
+    /** Runs in steps until nothing is unfinished, and checks the history. */
+    private void finish(Supplier<Optional<String>> unfinished, long stepMillis, History history) {
+        long deadline = scheduler.millis() + RECOVERY_MILLIS;
+        do {
+            scheduler.runFor(stepMillis);
+        } while (unfinished.get().isPresent() && scheduler.millis() < deadline);
+        history.violation().or(unfinished).ifPresent(problem -> {
+            throw new AssertionError(problem);
+        });
+    }
+
     /**
-     * A follower's replica can be wrong without any client noticing. So the node of one client loses power when everything has been
-     * acknowledged, after which nothing may be delivered again.
+     * A follower's replica can be wrong without any client noticing. So one more message is queued for the subscribers, and the node of
+     * one loses power. The message must arrive without that node, and nothing acknowledged may be delivered again.
      */
     private void audit() {
         List<SimClient> clients = workload.clients();
         List<Integer> before =
                 clients.stream().map(client -> client.deliveries().size()).toList();
-        List<SimClient.Visit> visits = dice.pick(clients).visits();
+        List<SimClient> subscribers = new History(clients)
+                .persistentSubscribers()
+                .filter(client -> !client.subscriptions().isEmpty())
+                .toList();
+        subscribers.forEach(SimClient::turnDeaf);
+        SimClient publisher = workload.publishOnce();
+        if (!scheduler.runUntil(publisher::isQuiet, RECOVERY_MILLIS)) {
+            throw new AssertionError("stuck: " + publisher.describe());
+        }
+        List<SimClient.Visit> visits = dice.pick(subscribers).visits();
         SimNode node = cluster.node(visits.get(visits.size() - 1).node());
         cluster.note("AUDIT: node" + node.id() + " loses power");
         node.losePower();
-        clients.stream().filter(SimClient::isBrokerSilent).forEach(client -> client.drop(false));
-        scheduler.runFor(cluster.settings().downTimeout().toMillis() + GRACE_MILLIS);
+        clients.stream()
+                .filter(client -> client.isBrokerSilent() || subscribers.contains(client))
+                .forEach(client -> client.drop(false));
+        if (cluster.nodes().size() > 1) {
+            History history = new History(clients);
+            finish(history::unfinished, POLL_MILLIS, history);
+        }
         judge();
         for (int i = 0; i < clients.size(); i++) {
             History.redelivery(clients.get(i), before.get(i)).ifPresent(problem -> {

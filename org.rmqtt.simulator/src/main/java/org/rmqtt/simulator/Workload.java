@@ -81,7 +81,7 @@ final class Workload {
         this.scheduler = cluster.scheduler();
         this.dice = dice;
         this.maxPayload = dice.pick(List.of(0, 0, 1500, 6000));
-        for (int i = dice.between(2, 4); i > 0; i--) {
+        for (int i = dice.between(1, 4); i > 0; i--) {
             SimClient subscriber = add("sub" + i, false);
             subscriber.subscribe(dice.oneIn(4) ? "t/0" : "t/#", dice.pick(RELIABLE));
             subscriber.subscribe("will/#", dice.pick(RELIABLE));
@@ -167,11 +167,18 @@ final class Workload {
         }
         for (int i = dice.between(1, 8); i > 0 && isActive && messages < MAX_MESSAGES; i--) {
             QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
-            String text = publisher.id() + " q" + qos.value() + " " + ++messages;
+            String text = publisher.id() + " q" + qos.value() + " " + ++messages + ".";
             boolean retain = dice.oneIn(10);
             publisher.publish(new SimClient.Published(
                     (retain ? "retained/" : "t/") + dice.below(2), text, qos, retain, dice.below(maxPayload + 1)));
         }
+    }
+
+    /** Publishes one more message that all subscribers want, and returns its publisher. */
+    SimClient publishOnce() {
+        SimClient publisher = dice.pick(publishers).client;
+        publisher.publish("t/0", publisher.id() + " q2 " + ++messages + ".", QoS.EXACTLY_ONCE);
+        return publisher;
     }
 
     private void move() {

@@ -65,6 +65,15 @@ public final class ReplicaJournal {
         store.restore(new Replica(null, inbox, 0, records));
     }
 
+    /** The records of this node's replica of an inbox; empty if it has none. */
+    public List<RecordRef> records(long inbox) {
+        List<RecordRef> records = new ArrayList<>();
+        store.held().stream()
+                .filter(replica -> replica.id == inbox)
+                .forEach(replica -> store.relocate(replica, set -> records.addAll(set.all())));
+        return records;
+    }
+
     /** See {@link RecordSet#stay}. */
     public synchronized void stay(JournalAttachment journal, LongConsumer survivors) {
         isNumberPersisted = false;

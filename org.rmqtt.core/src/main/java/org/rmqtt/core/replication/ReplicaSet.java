@@ -9,6 +9,7 @@ import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
+import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
 
 /**
@@ -114,6 +115,14 @@ public final class ReplicaSet implements InboxLog.Followers {
             least = Math.min(least, matchPosition(node));
         }
         return least;
+    }
+
+    /** Whether an incarnation of a follower has confirmed every change. */
+    public boolean isInSync(NodeRef node) {
+        Follower follower = follower(node.id());
+        return follower != null
+                && follower.incarnation == node.incarnation()
+                && follower.matchPosition >= log.position();
     }
 
     private long matchPosition(long node) {

@@ -50,7 +50,7 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
         wake();
     }
 
-    /** Stalls after so many more tasks, and so as a rule in the middle of some work. */
+    /** Stalls in the middle of some work: after so many more tasks that leave others queued. */
     public final void stallAfter(int taskCount) {
         tasksUntilStall = taskCount;
     }
@@ -110,7 +110,7 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
                 int count = scheduler.dice().oneIn(4) ? 1 : MAX_TASKS_IN_A_TURN;
                 while (count-- > 0 && !tasks.isEmpty() && mayRun() && blockedUntil <= scheduler.now()) {
                     tasks.remove().run();
-                    if (tasksUntilStall > 0 && --tasksUntilStall == 0) {
+                    if (tasksUntilStall > 0 && !tasks.isEmpty() && --tasksUntilStall == 0) {
                         isStalled = true;
                     }
                 }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
@@ -55,6 +56,7 @@ public final class SimClient {
     private boolean isSubscribed = true;
     private boolean isDeaf;
     private Runnable onRepeatAcknowledged = () -> {};
+    private Consumer<Published> onAcknowledged = message -> {};
 
     /** Null while there is none. */
     private SimConnection connection;
@@ -138,6 +140,11 @@ public final class SimClient {
     /** Sets what runs when a QoS 2 message is acknowledged that the client has had to send again. */
     public void onRepeatAcknowledged(Runnable action) {
         onRepeatAcknowledged = action;
+    }
+
+    /** Sets who is told of each PUBACK and first PUBREC. */
+    public void onAcknowledged(Consumer<Published> listener) {
+        onAcknowledged = listener;
     }
 
     /** The text of the will of a connection. */
@@ -331,13 +338,13 @@ public final class SimClient {
                 close();
             }
         } else if (packet instanceof PubAck ack) {
-            acknowledged.add(expected(ack.packetId(), QoS.AT_LEAST_ONCE).message);
+            acknowledge(expected(ack.packetId(), QoS.AT_LEAST_ONCE).message);
             inFlight.remove(ack.packetId());
         } else if (packet instanceof PubRec rec) {
             Outgoing sent = expected(rec.packetId(), QoS.EXACTLY_ONCE);
             if (!sent.isReleased) {
                 sent.isReleased = true;
-                acknowledged.add(sent.message);
+                acknowledge(sent.message);
                 if (sent.isRepeated) {
                     onRepeatAcknowledged.run();
                 }
@@ -350,6 +357,11 @@ public final class SimClient {
             write(new PubComp(rel.packetId()));
         }
         pump();
+    }
+
+    private void acknowledge(Published message) {
+        acknowledged.add(message);
+        onAcknowledged.accept(message);
     }
 
     private Outgoing expected(int packetId, QoS qos) {

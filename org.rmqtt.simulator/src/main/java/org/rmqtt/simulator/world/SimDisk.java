@@ -9,7 +9,9 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.session.storage.disk.Folder;
 import org.rmqtt.session.storage.disk.StoredFile;
@@ -30,6 +32,7 @@ public final class SimDisk {
     private final int syncMicros;
     private int slowMillis;
     private boolean isFull;
+    private Consumer<byte[]> onDurable = bytes -> {};
 
     /** A write, or a truncation if there are no bytes. */
     private static final class Change {
@@ -78,6 +81,16 @@ public final class SimDisk {
         isFull = full;
     }
 
+    /** Sets who sees the bytes of each write when they have become durable. */
+    public void onDurable(Consumer<byte[]> listener) {
+        onDurable = listener;
+    }
+
+    /** Brings what is durable up to the present time. */
+    public void settle() {
+        files.values().forEach(file -> file.settle(scheduler.now()));
+    }
+
     /** Removes all files. */
     public void wipe() {
         files.clear();
@@ -101,6 +114,7 @@ public final class SimDisk {
                 }
             }
             file.unsynced.clear();
+            onDurable.accept(file.durable.array);
             file.cached.array = file.durable.array.clone();
             file.cached.size = file.durable.size;
         }
@@ -143,7 +157,9 @@ public final class SimDisk {
 
         void settle(long time) {
             while (!unsynced.isEmpty() && unsynced.peek().durableAt <= time) {
-                durable.apply(unsynced.remove());
+                Change change = unsynced.remove();
+                durable.apply(change);
+                Optional.ofNullable(change.bytes).ifPresent(onDurable);
             }
         }
 

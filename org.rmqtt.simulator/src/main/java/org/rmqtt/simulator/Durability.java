@@ -1,0 +1,95 @@
+package org.rmqtt.simulator;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.rmqtt.core.broker.Broker;
+import org.rmqtt.core.inbox.RecordRef;
+import org.rmqtt.core.session.Session;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimClient.Published;
+import org.rmqtt.simulator.world.SimCluster;
+
+/**
+ * Checks what the histories seldom show, since only crashes at the right moment would turn it into a loss: that each acknowledged
+ * message is on a disk unless its persistent subscribers have it, and that followers hold what they have confirmed.
+ */
+final class Durability {
+    private static final long COMPARE_MILLIS = 200;
+
+    /** The text of a message of the {@link Workload}. */
+    private static final Pattern TEXT = Pattern.compile("pub\\d q\\d \\d+\\.");
+
+    private final SimCluster cluster;
+    private final List<SimClient> clients;
+
+    /** The nodes that have ever synced each message. */
+    private final Map<String, Set<Long>> synced = new HashMap<>();
+
+    Durability(SimCluster cluster, List<SimClient> clients) {
+        this.cluster = cluster;
+        this.clients = clients;
+    }
+
+    void watch() {
+        cluster.nodes().forEach(node -> node.disk().onDurable(bytes -> note(node.id(), bytes)));
+        clients.forEach(client -> client.onAcknowledged(this::check));
+        compareReplicas();
+    }
+
+    private void note(long node, byte[] bytes) {
+        TEXT.matcher(new String(bytes, ISO_8859_1)).results().forEach(text -> synced.computeIfAbsent(
+                        text.group(), key -> new HashSet<>())
+                .add(node));
+    }
+
+    private void check(Published message) {
+        cluster.nodes().forEach(node -> node.disk().settle());
+        if (!synced.containsKey(message.text())) {
+            new History(clients).stillAwaiting(message).ifPresent(subscriber -> {
+                throw new AssertionError("not durable: '" + message.text() + "' was acknowledged before "
+                        + subscriber.id() + " or a disk had it");
+            });
+        }
+    }
+
+    private void compareReplicas() {
+        for (ClientRecord client : cluster.log().state().clients()) {
+            Broker primary = cluster.node(client.owner().id()).broker();
+            Session session = primary == null ? null : primary.registry().get(client.clientId());
+            InboxPlace place = client.inbox();
+            if (place != null
+                    && session != null
+                    && session.replicas() != null
+                    && session.replicas().term() == place.term()) {
+                place.copies()
+                        .forEach(follower ->
+                                compare(session, place, cluster.node(follower).broker()));
+            }
+        }
+        cluster.scheduler().afterMillis(COMPARE_MILLIS, this::compareReplicas);
+    }
+
+    private static void compare(Session session, InboxPlace place, Broker follower) {
+        if (follower != null
+                && session.replicas().isInSync(follower.cluster().hub().own())) {
+            List<Long> expected = numbers(session.inbox().log().records().all());
+            List<Long> held = numbers(follower.cluster().replicas().records(place.id()));
+            if (!held.equals(expected)) {
+                throw new AssertionError("wrong replica: a follower of " + session.clientId() + " holds " + held
+                        + " instead of " + expected);
+            }
+        }
+    }
+
+    private static List<Long> numbers(List<RecordRef> records) {
+        return records.stream().map(RecordRef::number).toList();
+    }
+}
