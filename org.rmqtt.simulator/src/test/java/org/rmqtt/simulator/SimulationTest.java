@@ -63,17 +63,21 @@ class SimulationTest {
                 "--runs",
                 "200",
                 "--stop-after",
-                "1",
+                "3",
                 "--with",
                 "wipe",
                 "--without",
                 "crash,power,pause,stall,slow-disk,partition");
-        String failure = lines.get(1);
-        String replay = lines.get(2);
 
-        assertThat(replay).contains("--skip");
-        assertThat(simulate(1, replay.substring(replay.indexOf("--seed")).split(" ")))
-                .anyMatch(
-                        line -> line.startsWith(failure.substring(0, failure.indexOf(':', failure.indexOf(':') + 1))));
+        assertThat(last(lines)).contains(", 3 failed");
+        assertThat(lines).anyMatch(line -> line.contains("--skip"));
+        for (int first = 1; first < lines.size() - 1; first += 2) {
+            String failure = lines.get(first);
+            String kind = failure.substring(0, failure.indexOf(':', failure.indexOf(':') + 1));
+            String replay = lines.get(first + 1);
+
+            assertThat(simulate(1, replay.substring(replay.indexOf("--seed")).split(" ")))
+                    .anyMatch(line -> line.startsWith(kind));
+        }
     }
 }
