@@ -66,11 +66,13 @@ public final class Simulation {
     public Simulation(long seed, Set<FaultKind> kinds, Set<Integer> skipped) {
         this.dice = new Dice(seed);
         this.skipped = skipped;
+        int nodes = dice.pick(List.of(1, 3, 3, 3, 3, 3, 3, 4, 5, 5));
         SimCluster.Settings settings = new SimCluster.Settings(
-                dice.pick(List.of(1, 3, 3, 3, 3, 3, 3, 4, 5, 5)),
+                nodes,
                 Duration.ofMillis(dice.pick(List.of(2000, 5000))),
                 dice.oneIn(4) ? 512 << 10 : 64 << 20,
-                dice.oneIn(3) ? 32 << 20 : 256 << 20);
+                dice.oneIn(3) ? 32 << 20 : 256 << 20,
+                nodes > 1 && dice.oneIn(4) ? 3 : 2);
         this.cluster = new SimCluster(dice.next(), settings);
         this.scheduler = cluster.scheduler();
         scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
@@ -212,7 +214,7 @@ public final class Simulation {
             finish(
                     () -> {
                         cluster.nodes().forEach(SimNode::start);
-                        return history.unfinished().or(this::divergence);
+                        return history.unfinished().or(workload::rivalry).or(this::divergence);
                     },
                     millis,
                     history);
@@ -266,7 +268,7 @@ public final class Simulation {
         }
     }
 
-    /** In the end all nodes are members with the same retained messages, and every persistent session has two replicas. */
+    /** In the end all nodes are members with the same retained messages, and every persistent session has its replicas. */
     private Optional<String> divergence() {
         if (!cluster.nodes().stream().allMatch(SimNode::isReady)) {
             return Optional.of("not ready: a node does not accept clients");
@@ -288,9 +290,10 @@ public final class Simulation {
                 < cluster.nodes().size()) {
             return Optional.of("not a member: a node has not joined the cluster again");
         }
-        return cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() == 2)
+        return cluster.log().state().copies().keySet().stream()
+                        .allMatch(nodes -> nodes.size() == cluster.settings().replicas())
                 ? Optional.empty()
-                : Optional.of("replicas: a session does not have two");
+                : Optional.of("replicas: a session has too few or too many");
     }
 
     private static Map<String, String> retained(SimNode node) {

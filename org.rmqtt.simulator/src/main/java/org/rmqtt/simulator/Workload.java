@@ -2,6 +2,7 @@ package org.rmqtt.simulator;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -21,6 +22,10 @@ final class Workload {
     private final Dice dice;
     private final List<Actor> actors = new ArrayList<>();
     private final List<Actor> publishers = new ArrayList<>();
+
+    /** Clean clients that have connected to all nodes at once, with one identifier for each list. */
+    private final List<List<SimClient>> rivals = new ArrayList<>();
+
     private final int maxPayload;
     private boolean isActive;
     private int messages;
@@ -125,7 +130,31 @@ final class Workload {
         if (isActive && dice.oneIn(8)) {
             move();
         }
+        if (isActive && dice.oneIn(50)) {
+            race();
+        }
         scheduler.afterMillis(TICK_MILLIS, this::tick);
+    }
+
+    private void race() {
+        List<SimClient> same = new ArrayList<>();
+        for (SimNode node : cluster.nodes()) {
+            SimClient rival = new SimClient(cluster, "rival" + rivals.size(), true);
+            rival.connect(node);
+            same.add(rival);
+        }
+        rivals.add(same);
+    }
+
+    /** A client identifier that has more than one connection. */
+    Optional<String> rivalry() {
+        return rivals.stream()
+                .filter(same -> same.stream()
+                                .filter(rival -> rival.isConnected() && !rival.isBrokerSilent())
+                                .count()
+                        > 1)
+                .findFirst()
+                .map(same -> "two connections: " + same.get(0).id() + " is connected more than once");
     }
 
     /** While it is not active, clients only reconnect and finish what they have begun. */

@@ -14,6 +14,9 @@ import java.time.Duration;
  * @param handoverLimit how long a CONNECT waits for the session of another node
  * @param batchSize items in a frame
  * @param framesUnderWay how many frames of a lane may be without acknowledgement
+ * @param replicas how many nodes store each persistent session
+ * @param minReplicas how many of them must have synced a message before it is acknowledged
+ * @param drainsOnStop whether clients are sent to other nodes when the plug-in is stopped
  */
 public record ClusterTerms(
         Duration downTimeout,
@@ -22,7 +25,32 @@ public record ClusterTerms(
         Duration subscribeLimit,
         Duration handoverLimit,
         int batchSize,
-        int framesUnderWay) {
+        int framesUnderWay,
+        int replicas,
+        int minReplicas,
+        boolean drainsOnStop) {
     /** The {@code Readiness} service of that plug-in has this property: the core asks it why there is no log. */
     public static final String READINESS = "rmqtt.cluster.log";
+
+    /** With two replicas, both of which are needed; clients stay when the plug-in is stopped. */
+    public ClusterTerms(
+            Duration downTimeout,
+            boolean closesOnIsolation,
+            boolean subscribeWaitsForAll,
+            Duration subscribeLimit,
+            Duration handoverLimit,
+            int batchSize,
+            int framesUnderWay) {
+        this(
+                downTimeout,
+                closesOnIsolation,
+                subscribeWaitsForAll,
+                subscribeLimit,
+                handoverLimit,
+                batchSize,
+                framesUnderWay,
+                2,
+                2,
+                false);
+    }
 }

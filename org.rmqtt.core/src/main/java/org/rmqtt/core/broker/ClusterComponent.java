@@ -20,6 +20,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.replication.ReplicaPolicy;
 
 /** Binds the running broker to the terms, the log and the network of a cluster as they come and go. */
 @Component(
@@ -69,7 +70,8 @@ public final class ClusterComponent {
                 new PeerSettings(
                         terms.batchSize(),
                         terms.framesUnderWay(),
-                        terms.downTimeout().toNanos())));
+                        terms.downTimeout().toNanos()),
+                new ReplicaPolicy(terms.replicas(), terms.minReplicas())));
     }
 
     void removeClusterTerms(ClusterTerms terms) {

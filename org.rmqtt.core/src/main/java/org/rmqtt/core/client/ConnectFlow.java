@@ -355,6 +355,13 @@ final class ConnectFlow {
                         .loop()
                         .execute(() -> displaced.end(ReasonCode.SESSION_TAKEN_OVER, "a clean start took its place"));
             }
+            // checked only now: the applier ends a session that has lost its claim only if it finds it in the registry
+            if (services().log().generation() == generation
+                    && services().cluster().inboxes().isDisowned(info.clientId())) {
+                fresh.discard();
+                refuseAsLate();
+                return;
+            }
             claimed = fresh;
         } else {
             claimed = existing;

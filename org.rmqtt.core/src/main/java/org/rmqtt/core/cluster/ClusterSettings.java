@@ -2,6 +2,7 @@ package org.rmqtt.core.cluster;
 
 import java.time.Duration;
 import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.replication.ReplicaPolicy;
 
 /**
  * How this node works as part of a cluster.
@@ -12,6 +13,7 @@ import org.rmqtt.core.peer.PeerSettings;
  * @param subscribeAckLimit how long it waits for that
  * @param handoverLimit how long a CONNECT waits for the session of another node
  * @param peers how lanes work
+ * @param replicas how many nodes store each inbox
  */
 public record ClusterSettings(
         Duration nodeDownTimeout,
@@ -19,8 +21,15 @@ public record ClusterSettings(
         boolean subscribeAckAll,
         Duration subscribeAckLimit,
         Duration handoverLimit,
-        PeerSettings peers) {
+        PeerSettings peers,
+        ReplicaPolicy replicas) {
     /** The defaults of the plug-in's file. */
     public static final ClusterSettings DEFAULT = new ClusterSettings(
-            Duration.ofSeconds(5), false, true, Duration.ofSeconds(6), Duration.ofSeconds(10), PeerSettings.DEFAULT);
+            Duration.ofSeconds(5),
+            false,
+            true,
+            Duration.ofSeconds(6),
+            Duration.ofSeconds(10),
+            PeerSettings.DEFAULT,
+            ReplicaPolicy.DEFAULT);
 }

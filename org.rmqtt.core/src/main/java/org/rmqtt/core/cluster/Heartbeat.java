@@ -66,6 +66,10 @@ final class Heartbeat {
                 log.stepDown();
             }
 
+            int members = log.status().members().size();
+            if (members > 0) {
+                cluster.inboxes.setPolicy(cluster.settings().replicas().forMembers(members));
+            }
             cluster.inboxes.look();
             if (cluster.copyFigures().one() == 0) {
                 twoCopiesNanos = cluster.parts.env().nanoTime();

@@ -84,6 +84,7 @@ public final class LaneSet implements Forwarder {
     private final Map<NodeRef, OutLane> replaced = new HashMap<>();
 
     private boolean flushScheduled;
+    private long tickNanos;
 
     /** What one command has changed: a life of a node ends behind its clients. */
     private record Moves(List<MovedClient> moved, List<GoneNode> gone) {}
@@ -95,6 +96,7 @@ public final class LaneSet implements Forwarder {
         this.delivery = delivery;
         this.hub = hub;
         this.counters = counters;
+        this.tickNanos = hub.env().nanoTime();
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(hub.env(), counters);
         this.intake = new ItemIntake(this, rerouting, hub, counters);
@@ -444,8 +446,11 @@ public final class LaneSet implements Forwarder {
     void tick() {
         assert loop().isInside();
         long now = hub.env().nanoTime();
+        // while this loop was not running, it could not hear an answer
+        long paused = Math.max(0, now - tickNanos - TimeUnit.MILLISECONDS.toNanos(PeerHub.TICK_MILLIS));
+        tickNanos = now;
         for (Map<Long, OutLane> lanes : List.of(copies, contents, out)) {
-            lanes.values().forEach(lane -> lane.tick(now, hub.settings().suspectNanos()));
+            lanes.values().forEach(lane -> lane.tick(now, paused, hub.settings().suspectNanos()));
         }
         out.values().forEach(lane -> ask(lane, now));
         Set<Long> asked = new HashSet<>(copies.keySet());

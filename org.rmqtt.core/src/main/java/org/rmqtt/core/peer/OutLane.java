@@ -193,8 +193,9 @@ final class OutLane {
         flush();
     }
 
-    /** Looks whether the node has been silent for too long. */
-    void tick(long nowNanos, long suspectNanos) {
+    /** Checks whether the node has been silent for too long, apart from a time in which this loop was paused. */
+    void tick(long nowNanos, long pausedNanos, long suspectNanos) {
+        progressNanos += Math.min(pausedNanos, nowNanos - progressNanos);
         if (!suspected && !isEmpty() && nowNanos - progressNanos > suspectNanos) {
             suspected = true;
             release(sent);

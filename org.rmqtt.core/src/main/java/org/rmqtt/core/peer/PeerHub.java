@@ -54,7 +54,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     public static final int LANE_BITS = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerHub.class);
-    private static final long TICK_MILLIS = 500;
+    static final long TICK_MILLIS = 500;
 
     private final Routing routing;
     private final Counters counters;

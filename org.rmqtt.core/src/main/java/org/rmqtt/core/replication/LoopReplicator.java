@@ -71,6 +71,10 @@ public final class LoopReplicator {
         return link.own();
     }
 
+    int minReplicas() {
+        return link.minReplicas();
+    }
+
     long term(String clientId) {
         return link.term(clientId);
     }
@@ -205,6 +209,12 @@ public final class LoopReplicator {
     }
 
     // ---- nodes come and go
+
+    /** Fewer replicas may be enough from now on. */
+    public void policyChanged() {
+        assert loop.isInside();
+        List.copyOf(all).forEach(inbox -> inbox.log().advance());
+    }
 
     /** A node has gone or has started a new life. */
     public void restarted(long target) {

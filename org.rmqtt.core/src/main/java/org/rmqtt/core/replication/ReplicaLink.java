@@ -14,6 +14,9 @@ public interface ReplicaLink {
     /** The incarnation of another node; 0 if it is not up. */
     long life(long node);
 
+    /** With fewer replicas nothing is committed. */
+    int minReplicas();
+
     /** Whether another node is up and answers. */
     boolean hears(long node);
 

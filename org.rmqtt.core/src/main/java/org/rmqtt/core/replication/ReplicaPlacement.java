@@ -3,13 +3,17 @@ package org.rmqtt.core.replication;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -18,8 +22,8 @@ import org.rmqtt.core.state.Rendezvous;
 import org.rmqtt.core.state.StateObserver;
 
 /**
- * Sees to it that each inbox of which this node is the primary is kept by another node too. It looks at the shared state for
- * copies that are missing, silent or gone, lets the inbox go on without those, has another node filled and names it.
+ * Maintains the {@link ReplicaPolicy} for each inbox of which this node is the primary. It finds replicas that are missing, silent or
+ * gone, has other nodes catch up, and names those in the shared state.
  *
  * <p>It has no thread: {@link #look}, {@link #proceed} and {@link #forget} are called by one at a time. What it hears
  * meanwhile, from the applier and as answers, waits for the next call.
@@ -36,6 +40,7 @@ public final class ReplicaPlacement implements StateObserver {
     private final Queue<Runnable> news = new ConcurrentLinkedQueue<>();
     private final Map<String, Lack> lacks = new HashMap<>();
     private NodeRef own;
+    private ReplicaPolicy policy;
     private Map<Long, NodeRef> nodes = Map.of();
     // written by the one who looks
     private volatile int single;
@@ -93,15 +98,16 @@ public final class ReplicaPlacement implements StateObserver {
      * @param newOwn this node in its present life
      * @param others the other nodes that are up and have been heard of lately
      */
-    public void look(NodeRef newOwn, Collection<NodeRef> others) {
+    public void look(NodeRef newOwn, Collection<NodeRef> others, ReplicaPolicy newPolicy) {
         if (!newOwn.equals(own)) {
             forget();
             own = newOwn;
         }
         Map<Long, NodeRef> now = new HashMap<>(Map.of(own.id(), own));
         others.forEach(node -> now.put(node.id(), node));
-        if (!now.equals(nodes)) {
+        if (!now.equals(nodes) || !newPolicy.equals(policy)) {
             nodes = now;
+            policy = newPolicy;
             touched.addAll(lacks.keySet());
             clients.get().stream().filter(this::isLedHere).forEach(this::placed);
         }
@@ -134,7 +140,9 @@ public final class ReplicaPlacement implements StateObserver {
         long there = place.copies().stream().filter(nodes::containsKey).count();
         note(clientId, there > 1 ? null : there == 1 ? Lack.SECOND_COPY : Lack.ANY_COPY);
         Set<Long> wanted = wanted(clientId, place);
-        if (wanted.equals(Set.copyOf(place.copies())) && !changes.isUnsure(clientId, place.configuration())) {
+        boolean isTooFew = wanted.size() < policy.minReplicas() && !wanted.containsAll(place.copies());
+        if (isTooFew
+                || wanted.equals(Set.copyOf(place.copies())) && !changes.isUnsure(clientId, place.configuration())) {
             changes.drop(clientId);
         } else {
             changes.want(clientId, place.configuration(), wanted);
@@ -147,14 +155,23 @@ public final class ReplicaPlacement implements StateObserver {
         waiting += (lack == Lack.ANY_COPY ? 1 : 0) - (old == Lack.ANY_COPY ? 1 : 0);
     }
 
-    /** Who is to keep an inbox next. A silent copy goes before another one is filled, since publishers wait for it. */
+    /**
+     * The next replicas of an inbox. Publishers wait for a silent replica, so that is replaced by as few nodes as the policy allows;
+     * the rest catch up afterwards.
+     */
     private Set<Long> wanted(String clientId, InboxPlace place) {
-        boolean isOneSilent = !nodes.keySet().containsAll(place.copies());
-        return nodes.keySet().stream()
-                .filter(node -> node != own.id() && (place.copies().contains(node) || !isOneSilent))
-                .max((a, b) -> compare(clientId, place, a, b))
-                .map(second -> Set.of(own.id(), second))
-                .orElse(Set.of(own.id()));
+        List<Long> candidates = nodes.keySet().stream()
+                .filter(node -> node != own.id())
+                .sorted((a, b) -> compare(clientId, place, b, a))
+                .toList();
+        long followers = policy.replicas() - 1;
+        if (!nodes.keySet().containsAll(place.copies())) {
+            long answering =
+                    candidates.stream().filter(place.copies()::contains).count();
+            followers = Math.min(followers, Math.max(answering, policy.minReplicas() - 1));
+        }
+        return Stream.concat(Stream.of(own.id()), candidates.stream().limit(followers))
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private static int compare(String clientId, InboxPlace place, long a, long b) {

@@ -14,7 +14,7 @@ import org.rmqtt.core.state.InboxPlace;
 
 /**
  * The followers of an inbox, as its primary sees them. A position is committed when every node has synced it that the shared state
- * names as a replica, or that a command in flight may have named by now. Confined to the session's loop.
+ * names as a replica, or that a command in flight may have named by now, and the state names at least {@code min_replicas}. Confined to the session's loop.
  */
 public final class ReplicaSet implements InboxLog.Followers {
     private final String clientId;
@@ -103,8 +103,8 @@ public final class ReplicaSet implements InboxLog.Followers {
     @Override
     public long committed(long synced) {
         // a follower that knows of a newer primary acknowledges changes without applying them
-        if (state == State.LEADING && replicator.term(clientId) != term
-                || place.copies().isEmpty() && proposed.isEmpty()) {
+        if (state == State.LEADING
+                && (replicator.term(clientId) != term || place.copies().size() < replicator.minReplicas())) {
             return -1;
         }
         long least = Long.MAX_VALUE;

@@ -28,4 +28,9 @@ public interface Inboxes {
     default List<Long> silentNodes() {
         return List.of();
     }
+
+    /** Whether the shared state has given a client to another node, or has ended its session; any thread. */
+    default boolean isDisowned(String clientId) {
+        return false;
+    }
 }

@@ -26,6 +26,7 @@ class ReplicaPlacementTest {
     private final List<Consumer<Boolean>> filling = new ArrayList<>();
     private final ReplicaPlacement keeper =
             new ReplicaPlacement(state::client, state::clients, this::fill, this::submit, () -> {});
+    private ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
     private boolean fillsAtOnce = true;
     private boolean isLogThere = true;
     private long index;
@@ -73,7 +74,7 @@ class ReplicaPlacementTest {
     }
 
     private void look(Long... others) {
-        keeper.look(node(1), List.of(others).stream().map(this::node).toList());
+        keeper.look(node(1), List.of(others).stream().map(this::node).toList(), policy);
     }
 
     private List<Long> copies(String client) {
@@ -95,7 +96,8 @@ class ReplicaPlacementTest {
     }
 
     @Test
-    void aSilentCopyGoesBeforeAnotherNodeIsFilled() {
+    void withAMinimumOfOneASilentReplicaGoesBeforeAnotherNodeIsFilled() {
+        policy = new ReplicaPolicy(2, 1);
         up(2);
         connect("c");
         up(3);
@@ -104,6 +106,48 @@ class ReplicaPlacementTest {
         look(3L);
         assertThat(filled).containsExactly(Set.of(1L), Set.of(1L, 3L));
         assertThat(copies("c")).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void aSilentReplicaStaysUntilAnotherNodeReplacesIt() {
+        up(2);
+        connect("c");
+        up(3);
+
+        look();
+        assertThat(kept).isEmpty();
+
+        look(3L);
+        assertThat(filled).containsExactly(Set.of(1L, 3L));
+        assertThat(copies("c")).containsExactly(1L, 3L);
+    }
+
+    @Test
+    void ofThreeReplicasASilentOneGoesBeforeAnotherNodeIsFilled() {
+        policy = new ReplicaPolicy(3, 2);
+        up(2);
+        connect("c");
+        up(3);
+        look(2L, 3L);
+        up(4);
+
+        look(3L, 4L);
+
+        assertThat(filled).containsExactly(Set.of(1L, 2L, 3L), Set.of(1L, 3L), Set.of(1L, 3L, 4L));
+    }
+
+    @Test
+    void aLowerReplicaCountDropsAFollower() {
+        policy = new ReplicaPolicy(3, 2);
+        up(2);
+        up(3);
+        connect("c");
+        look(2L, 3L);
+
+        policy = ReplicaPolicy.DEFAULT;
+        look(2L, 3L);
+
+        assertThat(copies("c")).hasSize(2).contains(1L);
     }
 
     @Test
@@ -133,11 +177,12 @@ class ReplicaPlacementTest {
 
     @Test
     void whatTheLogMayHaveTakenIsSaidAgainUntilTheStateShowsIt() {
+        policy = new ReplicaPolicy(2, 1);
         up(2);
         connect("c");
         InboxPlace before = state.client("c").inbox();
         isLogThere = false;
-        keeper.look(node(1), List.of());
+        keeper.look(node(1), List.of(), policy);
         assertThat(kept).as("without the silent one").hasSize(1);
         isLogThere = true;
         look(2L);
@@ -156,8 +201,8 @@ class ReplicaPlacementTest {
         up(2);
         up(3);
         fillsAtOnce = false;
-        keeper.look(node(1), List.of(node(2)));
-        keeper.look(node(1), List.of(node(3)));
+        keeper.look(node(1), List.of(node(2)), policy);
+        keeper.look(node(1), List.of(node(3)), policy);
         assertThat(filled).containsExactly(Set.of(1L, 2L), Set.of(1L, 3L));
         filling.get(0).accept(false);
         filling.get(1).accept(true);
@@ -173,11 +218,11 @@ class ReplicaPlacementTest {
         apply(new Command.NodeDown(node(2), 0));
         up(3);
         fillsAtOnce = false;
-        keeper.look(node(3), List.of());
+        keeper.look(node(3), List.of(), policy);
         assertThat(keeper.waiting()).isEqualTo(1);
         assertThat(keeper.single()).isZero();
         apply(new Command.GiveUp(List.of(1L, 2L), 0));
-        keeper.look(node(3), List.of());
+        keeper.look(node(3), List.of(), policy);
         assertThat(keeper.waiting()).isZero();
     }
 }

@@ -30,6 +30,12 @@ class ReplicaSetTest {
         final List<Batch> inFlight = new ArrayList<>();
         long term = TERM;
         long incarnation = 1;
+        int minReplicas = 1;
+
+        @Override
+        public int minReplicas() {
+            return minReplicas;
+        }
 
         @Override
         public long own() {
@@ -146,6 +152,34 @@ class ReplicaSetTest {
         assertThat(committed).isNotDone();
 
         replicas.placed(place(TERM + 1, 1L));
+
+        assertThat(committed).isDone();
+    }
+
+    @Test
+    void nothingIsCommittedUntilEnoughReplicasAreNamed() {
+        link.minReplicas = 2;
+        replicas.placed(place(TERM + 1, 1L));
+        CompletableFuture<Void> committed = append();
+        process.sync();
+        replicas.fill(TERM + 1, Set.of(1L, 3L), isCaughtUp -> {});
+        confirm(3, TERM + 1);
+        assertThat(committed).isNotDone();
+
+        replicas.placed(place(TERM + 2, 1L, 3L));
+
+        assertThat(committed).isDone();
+    }
+
+    @Test
+    void aLowerMinimumCommitsWhatHasWaited() {
+        link.minReplicas = 2;
+        replicas.placed(place(TERM + 1, 1L));
+        CompletableFuture<Void> committed = append();
+        process.sync();
+
+        link.minReplicas = 1;
+        replicator.policyChanged();
 
         assertThat(committed).isDone();
     }

@@ -12,6 +12,7 @@ import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.peer.PeerSettings;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.logging.SimLogging;
 import org.slf4j.event.Level;
@@ -34,7 +35,12 @@ public final class SimCluster {
      * @param memoryBytes the memory for messages on each node
      * @param journalBytes the quota of each journal
      */
-    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes) {
+    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes, int replicas) {
+        /** With the default number of replicas. */
+        public Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes) {
+            this(nodes, downTimeout, memoryBytes, journalBytes, ReplicaPolicy.DEFAULT.replicas());
+        }
+
         /** The defaults of the product. */
         public static Settings of(int nodes) {
             return new Settings(nodes, ClusterSettings.DEFAULT.nodeDownTimeout(), 64 << 20, 256 << 20);
@@ -52,7 +58,8 @@ public final class SimCluster {
                     usual.subscribeAckAll(),
                     usual.subscribeAckLimit(),
                     usual.handoverLimit(),
-                    new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()));
+                    new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()),
+                    new ReplicaPolicy(replicas, usual.replicas().minReplicas()));
         }
     }
 

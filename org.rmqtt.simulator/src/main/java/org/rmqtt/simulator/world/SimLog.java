@@ -383,7 +383,9 @@ public final class SimLog {
                     knownLeader == null ? 0 : knownLeader.id,
                     term,
                     leadsSince < 0 ? -1 : now - leadsSince,
-                    List.of(),
+                    voters.stream()
+                            .map(voter -> new LogStatus.Member(voter, ""))
+                            .toList(),
                     silent,
                     Map.of());
         }

@@ -86,8 +86,14 @@ class JoiningNodeTest {
         Duration timeout = Duration.ofSeconds(2);
         TestNode two = nodes.node(2);
         IdleClient client = new IdleClient(two);
-        two.cluster.configure(
-                new ClusterSettings(timeout, false, false, timeout, timeout, ClusterSettings.DEFAULT.peers()));
+        two.cluster.configure(new ClusterSettings(
+                timeout,
+                false,
+                false,
+                timeout,
+                timeout,
+                ClusterSettings.DEFAULT.peers(),
+                ClusterSettings.DEFAULT.replicas()));
         nodes.connect("moves", 2);
         nodes.kill(2);
         nodes.apply(nodes.claim("moves", 1));

@@ -238,6 +238,26 @@ public @interface RaftConfig {
     String on__isolation() default "keep";
 
     /** Read by the core. */
+    @AttributeDefinition(
+            name = "Clients when the plug-in stops",
+            description =
+                    "keep: they stay on this node, which leaves the cluster; drain: they are sent to other nodes. Live.")
+    @Takes(words = {"keep", "drain"})
+    String on__stop() default "keep";
+
+    /** Read by the core. */
+    @AttributeDefinition(name = "Replicas", description = "How many nodes store each persistent session: 2 to 7. Live.")
+    @Takes(from = "2", to = "7")
+    int replicas() default 2;
+
+    /** Read by the core. */
+    @AttributeDefinition(
+            name = "Minimum replicas",
+            description = "How many nodes must have synced a message before it is acknowledged: 1 to replicas. Live.")
+    @Takes(from = "1", to = "7")
+    int min__replicas() default 2;
+
+    /** Read by the core. */
     @AttributeDefinition(name = "SUBACK", description = "local, or all: when every live node knows. Live.")
     @Takes(words = {"local", "all"})
     String subscribe__ack() default "all";

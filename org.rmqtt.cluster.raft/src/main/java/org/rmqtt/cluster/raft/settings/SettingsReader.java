@@ -41,6 +41,7 @@ public final class SettingsReader {
         for (Long id : raftPeers.addresses().keySet()) {
             requireListed("node_grpc_addrs", nodes, id);
         }
+        CHECK.within("min_replicas", config.min__replicas(), 1, config.replicas());
         Duration timeout = parseDuration(config.raft_grpc__timeout());
         String storage = config.storage_dir();
         return new RaftSettings(
@@ -68,7 +69,10 @@ public final class SettingsReader {
                 parseDuration(config.raft_grpc__timeout()),
                 parseDuration(config.try__lock__timeout()),
                 config.node__grpc__batch__size(),
-                config.node__grpc__client__concurrency__limit());
+                config.node__grpc__client__concurrency__limit(),
+                config.replicas(),
+                config.min__replicas(),
+                config.on__stop().equals("drain"));
     }
 
     /** What the log should say about keys that mean something else here. */

@@ -33,6 +33,7 @@ import org.rmqtt.core.peer.QueuedMessages;
 import org.rmqtt.core.replication.LoopReplicator;
 import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.replication.ReplicaPlacement;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.replication.ReplicaStore;
 import org.rmqtt.core.routing.Share;
@@ -85,6 +86,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     private volatile boolean isMember;
 
     private volatile boolean rests;
+    private volatile ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
 
     /**
      * The mover of this node.
@@ -119,8 +121,8 @@ public final class InboxMover implements StateObserver, Inboxes {
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new LoopReplicator[loops.size()];
         for (SessionLoop loop : loops) {
-            copies[loop.index()] =
-                    new LoopReplicator(loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients));
+            copies[loop.index()] = new LoopReplicator(
+                    loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients, () -> policy));
         }
         this.keeper = new ReplicaPlacement(clients, allClients, this::fill, log, this::lookSoon);
         this.thread = thread;
@@ -191,7 +193,15 @@ public final class InboxMover implements StateObserver, Inboxes {
         rests = isResting;
     }
 
-    /** Looks whether each inbox of this node has two copies, and does something about it; the cluster's thread. */
+    /** Sets how many replicas the inboxes of this node need; the cluster's thread. */
+    public void setPolicy(ReplicaPolicy newPolicy) {
+        if (!newPolicy.equals(policy)) {
+            policy = newPolicy;
+            onLoops(LoopReplicator::policyChanged);
+        }
+    }
+
+    /** Repairs the inboxes of this node that lack replicas; the cluster's thread. */
     public void look() {
         if (rests) {
             return;
@@ -199,7 +209,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (isMember) {
             List<NodeRef> heard =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
-            keeper.look(hub.own(), heard);
+            keeper.look(hub.own(), heard, policy);
         } else {
             keeper.forget();
         }
@@ -242,7 +252,8 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     @Override
     public List<Long> silentNodes() {
-        return hub.silentNodes();
+        // a claim only removes replicas, so it could leave too few
+        return policy.minReplicas() > 1 ? List.of() : hub.silentNodes();
     }
 
     /** This node is the primary, with what the session holds. */
@@ -369,6 +380,14 @@ public final class InboxMover implements StateObserver, Inboxes {
     public boolean hasMoved(String clientId, long index) {
         InboxPlace place = place(clientId);
         return place != null && place.term() > Math.max(index, place.id());
+    }
+
+    @Override
+    public boolean isDisowned(String clientId) {
+        ClientRecord client = clients.apply(clientId);
+        // a record that the applier is still creating has no owner
+        NodeRef owner = client == null ? null : client.owner();
+        return owner == null || owner.id() != ownNode;
     }
 
     @Override

@@ -2,15 +2,18 @@ package org.rmqtt.core.cluster.failover;
 
 import java.util.function.Function;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.replication.ReplicaLink;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.wire.CopiesProto;
 
 /** The way of one loop's copies to the other nodes. */
-record LoopLink(long own, SessionLoop loop, PeerHub hub, Function<String, ClientRecord> clients)
+record LoopLink(
+        long own, SessionLoop loop, PeerHub hub, Function<String, ClientRecord> clients, Supplier<ReplicaPolicy> policy)
         implements ReplicaLink {
     @Override
     public long term(String clientId) {
@@ -22,6 +25,11 @@ record LoopLink(long own, SessionLoop loop, PeerHub hub, Function<String, Client
     public long life(long node) {
         NodeRef peer = hub.peer(node);
         return peer == null ? 0 : peer.incarnation();
+    }
+
+    @Override
+    public int minReplicas() {
+        return policy.get().minReplicas();
     }
 
     @Override
