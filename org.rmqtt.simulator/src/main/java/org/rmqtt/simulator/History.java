@@ -38,7 +38,7 @@ final class History {
     /** What has still to happen: every client is served, and every acknowledged message and due will has arrived. */
     Optional<String> unfinished() {
         return clients.stream()
-                .filter(client -> !client.isQuiet())
+                .filter(client -> !client.isQuiet() || client.isBrokerSilent())
                 .findFirst()
                 .map(client -> "stuck: " + client.describe())
                 .or(() -> persistentSubscribers()

@@ -18,6 +18,7 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.PersistenceTracker;
@@ -430,6 +431,7 @@ final class PublishFlow {
         Routed routed = isRepeat && MessageHeader.isOnce(message)
                 ? context.routeAgain(message)
                 : context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
+        Congestion congestion = context.delivery().congestion();
         ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
         Ticket ticket = routed.ticket();
         if (qos != QoS.AT_MOST_ONCE && message.retain()) {
@@ -439,20 +441,20 @@ final class PublishFlow {
             ticket = received().routed(packetId, routed.picked(), ticket);
         }
         acknowledge(qos, packetId, reason, null, ticket);
-        if (context.delivery().isCongested()) {
+        if (congestion.holds(!acknowledgements.isEmpty())) {
             context.counters().add(Counter.HANDOVER_CONGESTED);
             client.hold(Hold.CONGESTION);
-            pollCongestion();
+            pollCongestion(congestion);
         }
     }
 
-    /** Another loop lags behind: this client is not read until it has caught up. */
-    private void pollCongestion() {
+    /** Another loop or node lags behind: this client is not read until it has caught up. */
+    private void pollCongestion(Congestion congestion) {
         context.loop()
                 .schedule(
                         () -> {
-                            if (context.delivery().isCongested()) {
-                                pollCongestion();
+                            if (congestion.holds(!acknowledgements.isEmpty())) {
+                                pollCongestion(congestion);
                             } else {
                                 client.release(Hold.CONGESTION);
                             }

@@ -44,8 +44,8 @@ public interface Forwarder {
         }
 
         @Override
-        public boolean isCongested() {
-            return false;
+        public Congestion takeCongestion() {
+            return Congestion.NONE;
         }
     };
 
@@ -89,6 +89,6 @@ public interface Forwarder {
      */
     boolean catchUp();
 
-    /** Whether more is under way than should be. */
-    boolean isCongested();
+    /** The backpressure that has been met since the last call. */
+    Congestion takeCongestion();
 }

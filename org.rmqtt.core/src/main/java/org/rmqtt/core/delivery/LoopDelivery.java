@@ -175,6 +175,8 @@ public final class LoopDelivery {
             lookup.look(message.topic());
         } while (forwarder.catchUp());
         ticket = null;
+        // that of earlier messages does not concern this publisher
+        forwarder.takeCongestion();
         persistence.begin(message, lookup.index());
         if (message.retain()) {
             forwarder.retain(message, lookup.index(), waited(message));
@@ -384,14 +386,19 @@ public final class LoopDelivery {
         return routing.current().has(client, filter);
     }
 
-    /** Whether more is on its way to another loop or node than should be: then publishers of this loop are not read. */
-    public boolean isCongested() {
+    /** The backpressure for the publisher of the message that was routed last: from other loops, and from the lanes that it took. */
+    public Congestion congestion() {
+        Congestion lanes = forwarder.takeCongestion();
+        return isAnyLoopBehind() ? awaitsAcks -> isAnyLoopBehind() || lanes.holds(awaitsAcks) : lanes;
+    }
+
+    private boolean isAnyLoopBehind() {
         for (Outbox outbox : outboxes) {
             if (outbox != null && outbox.isCongested()) {
                 return true;
             }
         }
-        return forwarder.isCongested();
+        return false;
     }
 
     void accept(Message message, Object destination, long routedAt, PendingMessage kept) {

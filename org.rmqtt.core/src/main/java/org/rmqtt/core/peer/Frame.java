@@ -6,6 +6,7 @@ import com.google.protobuf.WireFormat;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.stream.LongStream;
 import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
@@ -18,6 +19,7 @@ final class Frame {
     private static final int INDEX_TAG = tag(ItemProto.INDEX_FIELD_NUMBER, WireFormat.WIRETYPE_VARINT);
     private static final int BRIEF_TAG = tag(ItemProto.BRIEF_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
     private static final int FIRST_ITEMS = 128;
+    private static final long[] NONE_PARKED = {};
 
     final byte[] bytes;
     long senderIncarnation;
@@ -27,6 +29,12 @@ final class Frame {
     long acknowledged;
     long stream;
     boolean settles;
+
+    /** The items in this range are accepted too, unless they are {@linkplain #isParked parked}; 0 if there is no range. */
+    long rangeFirst;
+
+    long rangeLast;
+    private long[] parked = NONE_PARKED;
     HeartbeatProto heartbeat;
     int count;
 
@@ -62,6 +70,11 @@ final class Frame {
         return indexes[item];
     }
 
+    /** Whether an acknowledgement leaves out an item of its range. */
+    boolean isParked(long number) {
+        return Arrays.binarySearch(parked, number - rangeFirst) >= 0;
+    }
+
     /** Whether an item is a brief message. */
     boolean isBrief(int item) {
         return briefs.get(item);
@@ -95,10 +108,23 @@ final class Frame {
                 case FrameProto.HEARTBEAT_FIELD_NUMBER -> heartbeat = HeartbeatProto.parseFrom(in.readByteArray());
                 case FrameProto.STREAM_FIELD_NUMBER -> stream = in.readFixed64();
                 case FrameProto.SETTLES_FIELD_NUMBER -> settles = in.readBool();
+                case FrameProto.RANGE_FIRST_FIELD_NUMBER -> rangeFirst = in.readInt64();
+                case FrameProto.RANGE_LAST_FIELD_NUMBER -> rangeLast = in.readInt64();
+                case FrameProto.PARKED_FIELD_NUMBER -> readParked(in);
                 case FrameProto.ITEMS_FIELD_NUMBER -> found(in);
                 default -> in.skipField(tag);
             }
         }
+    }
+
+    private void readParked(CodedInputStream in) throws IOException {
+        LongStream.Builder distances = LongStream.builder();
+        int outer = in.pushLimit(in.readRawVarint32());
+        for (long distance = 0; !in.isAtEnd(); distances.add(distance)) {
+            distance += in.readInt64();
+        }
+        in.popLimit(outer);
+        parked = distances.build().toArray();
     }
 
     private void found(CodedInputStream in) throws IOException {

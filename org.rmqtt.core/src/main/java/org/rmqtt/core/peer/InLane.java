@@ -1,47 +1,87 @@
 package org.rmqtt.core.peer;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.wire.FrameProto;
 
 /**
- * What one lane of another node brings: frames are taken in their order when this node has applied what their sender had,
- * repeated items are left out, and what was accepted is acknowledged. Confined to one loop.
+ * What one lane of another node brings: frames are taken in their order when this node has applied what their sender had, repeated
+ * items are left out, and what was accepted is acknowledged. Confined to one loop.
+ *
+ * <p>Acknowledgements are cumulative. Items that wait for a session for too long are <em>parked</em>: the acknowledgement then names
+ * them, and covers the items behind them, so that other publishers do not wait.
  */
 final class InLane {
+    /** An item is parked after once or twice this time. All parked items are reported at this interval. */
+    private static final long PARK_MILLIS = 100;
+
     private final long node;
     private final int lane;
     private final LaneSet loop;
     private final PeerHub hub;
     private final Deque<Frame> waiting = new ArrayDeque<>();
     private final Deque<Acceptance> accepting = new ArrayDeque<>();
-
+    private final Set<Acceptance> parked = new LinkedHashSet<>();
     private long stream;
     private long senderIncarnation;
     private long receiverIncarnation;
     private long last;
-    private long accepted;
+
+    /** All items up to this number are accepted or parked. */
+    private long passed;
+
+    /** The sender has been told of {@link #passed} up to this number. */
+    private long reported;
+
     private long acknowledged;
     private long marked;
     private boolean ackScheduled;
+    private boolean parkingScheduled;
 
-    /** The items up to a number, until all loops and nodes that have them to take them have done so. */
+    /** The new items of a frame, until all loops and nodes that have to take them have done so. */
     final class Acceptance {
+        private final long first;
         private final long upTo;
-        private final AtomicInteger open = new AtomicInteger(1);
+        private int handovers = 1;
+        private int open;
 
-        private Acceptance(long upTo) {
+        /** For each item, how many still have something to do; null while that is nobody. */
+        private int[] openByItem;
+
+        private Acceptance(long first, long upTo) {
+            this.first = first;
             this.upTo = upTo;
         }
 
-        /** Somebody more has something to do. */
-        void open() {
-            open.incrementAndGet();
+        /** Somebody more has something to do for an item. */
+        void open(long number) {
+            assert loop.loop().isInside();
+            openByItem = openByItem == null ? new int[(int) (upTo - first + 1)] : openByItem;
+            openByItem[(int) (number - first)]++;
+            open++;
         }
 
         /** Somebody has done it; any thread. */
-        void settle() {
-            settleLater(this);
+        void settle(long number) {
+            loop.loop().execute(() -> {
+                openByItem[(int) (number - first)]--;
+                open--;
+                advance(this);
+            });
+        }
+
+        private void handedOver() {
+            handovers--;
+            advance(this);
+        }
+
+        private boolean isDone() {
+            return handovers == 0 && open == 0;
         }
     }
 
@@ -89,11 +129,13 @@ final class InLane {
         if (frame.stream != stream) {
             stream = frame.stream;
             last = 0;
-            accepted = 0;
+            passed = 0;
+            reported = 0;
             acknowledged = 0;
             marked = 0;
             waiting.clear();
             accepting.clear();
+            parked.clear();
         }
         waiting.add(frame);
         proceed();
@@ -118,61 +160,114 @@ final class InLane {
     }
 
     private void take(Frame frame) {
-        long number = frame.first;
-        if (number > last + 1) {
+        long upTo = frame.first + frame.count - 1;
+        if (frame.first > last + 1) {
             return;
         }
-        Acceptance acceptance = new Acceptance(number + frame.count - 1);
-        long loops = 0;
-        loop.intake().open();
-        for (int item = 0; item < frame.count; item++, number++) {
-            loops |= loop.intake().take(node, lane, frame, item, number > last, acceptance);
-            last = Math.max(last, number);
-        }
-        if (acceptance.upTo <= accepted) {
+        if (upTo <= last) {
             scheduleAck();
             return;
         }
+        Acceptance acceptance = new Acceptance(last + 1, upTo);
+        long loops = 0;
+        loop.intake().open();
+        for (int item = 0; item < frame.count; item++) {
+            loops |= loop.intake().take(node, lane, frame, item, frame.first + item > last, acceptance);
+        }
+        last = upTo;
         accepting.add(acceptance);
         for (long rest = loops; rest != 0; rest &= rest - 1) {
-            acceptance.open.incrementAndGet();
-            loop.delivery().after(hub.loop(Long.numberOfTrailingZeros(rest)), () -> settleLater(acceptance));
+            acceptance.handovers++;
+            loop.delivery().after(hub.loop(Long.numberOfTrailingZeros(rest)), () -> loop.loop()
+                    .execute(acceptance::handedOver));
         }
-        settled(acceptance);
+        acceptance.handedOver();
+        scheduleParking();
     }
 
-    private void settleLater(Acceptance acceptance) {
-        loop.loop().execute(() -> settled(acceptance));
+    private void advance(Acceptance acceptance) {
+        if (acceptance.isDone()) {
+            parked.remove(acceptance);
+            while (!accepting.isEmpty() && accepting.peek().isDone()) {
+                passed = accepting.poll().upTo;
+            }
+            scheduleAck();
+        }
     }
 
-    private void settled(Acceptance acceptance) {
-        if (acceptance.open.decrementAndGet() > 0) {
-            return;
+    /** Only messages are parked: the other lanes wait for this node's disk, which their senders must notice. */
+    private void scheduleParking() {
+        if (!parkingScheduled && lane < PeerHub.CONTENT_LANES && !(accepting.isEmpty() && parked.isEmpty())) {
+            parkingScheduled = true;
+            long upTo = last;
+            loop.loop().schedule(() -> park(upTo), PARK_MILLIS, TimeUnit.MILLISECONDS);
         }
-        while (!accepting.isEmpty() && accepting.peek().open.get() == 0) {
-            accepted = Math.max(accepted, accepting.poll().upTo);
+    }
+
+    private void park(long upTo) {
+        parkingScheduled = false;
+        for (Acceptance next = accepting.peek();
+                next != null && next.handovers == 0 && (next.upTo <= upTo || next.isDone());
+                next = accepting.peek()) {
+            passed = accepting.poll().upTo;
+            if (!next.isDone()) {
+                parked.add(next);
+            }
         }
-        scheduleAck();
+        if (!parked.isEmpty()) {
+            // all of them each time, since a reply may be lost
+            reported = accepted();
+            acknowledge(parkedItems());
+        }
+        scheduleParking();
+    }
+
+    /** The parked items, each as its distance from the one before. */
+    private List<Long> parkedItems() {
+        List<Long> distances = new ArrayList<>();
+        long before = reported + 1;
+        for (Acceptance each : parked) {
+            for (int item = 0; item < each.openByItem.length; item++) {
+                if (each.openByItem[item] > 0) {
+                    distances.add(each.first + item - before);
+                    before = each.first + item;
+                }
+            }
+        }
+        return distances;
+    }
+
+    /** All items up to this number are accepted. */
+    private long accepted() {
+        return parked.isEmpty() ? passed : parked.iterator().next().first - 1;
     }
 
     private void scheduleAck() {
         if (!ackScheduled) {
             ackScheduled = true;
-            loop.loop().afterInput(this::acknowledge);
+            loop.loop().afterInput(() -> {
+                ackScheduled = false;
+                acknowledge(List.of());
+            });
         }
     }
 
-    private void acknowledge() {
-        ackScheduled = false;
-        if (hub.acknowledge(node, senderIncarnation, lane, stream, accepted)) {
+    private void acknowledge(List<Long> parkedItems) {
+        long accepted = accepted();
+        FrameProto.Builder ack = FrameProto.newBuilder().setStream(stream).setAcknowledged(accepted);
+        if (!parked.isEmpty() && reported < passed) {
+            ack.setRangeFirst(reported + 1).setRangeLast(passed).addAllParked(parkedItems);
+        }
+        reported = passed;
+        if (hub.acknowledge(node, senderIncarnation, lane, ack)) {
             acknowledged = accepted;
         }
     }
 
     /** Acknowledges again what could not be acknowledged before. */
     void tick() {
-        if (acknowledged < accepted) {
-            acknowledge();
+        if (acknowledged < accepted()) {
+            acknowledge(List.of());
         }
         proceed();
     }

@@ -58,12 +58,14 @@ final class ItemIntake {
             if (!isNew) {
                 return 0;
             }
+            long number = frame.first + item;
+            Runnable more = () -> acceptance.open(number);
+            Runnable done = () -> acceptance.settle(number);
             if (message != null) {
-
-                return lanes.delivery().deliver(message, frame.index(item), acceptance::open, acceptance::settle);
+                return lanes.delivery().deliver(message, frame.index(item), more, done);
             }
             ItemProto proto = ItemProto.parser().parseFrom(frame.bytes, frame.offset(item), frame.length(item));
-            return take(node, lane, proto, acceptance);
+            return take(node, lane, proto, more, done);
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             counters.add(Counter.PEER_BAD_ITEM);
             LOG.error("an item of lane {} of node {} cannot be read: {}", lane, node, e.getMessage());
@@ -71,7 +73,7 @@ final class ItemIntake {
         }
     }
 
-    private long take(long node, int lane, ItemProto item, InLane.Acceptance acceptance)
+    private long take(long node, int lane, ItemProto item, Runnable more, Runnable done)
             throws InvalidProtocolBufferException {
         switch (item.getKindCase()) {
             case ADOPTED -> {
@@ -81,11 +83,11 @@ final class ItemIntake {
                 if (adopted.getAdoptedAt() == 0
                         && adopted.getRoutedAt() == item.getIndex()
                         && MessageHeader.isOnce(message)) {
-                    return lanes.delivery().deliver(message, item.getIndex(), acceptance::open, acceptance::settle);
+                    return lanes.delivery().deliver(message, item.getIndex(), more, done);
                 }
             }
             case PICK -> {
-                return takePick(node, lane, item.getPick(), item.getIndex(), acceptance);
+                return takePick(node, lane, item.getPick(), item.getIndex(), more, done);
             }
             case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
             case SESSION -> LOG.debug("Ignored the content of a session that node {} has lost in a conflict", node);
@@ -93,14 +95,14 @@ final class ItemIntake {
             case SETTLED -> settled(item.getSettled());
             case COPIES -> {
                 hub.items().onCopies(item.getCopies());
-                acceptance.open();
-                lanes.delivery().persistence().journal().whenKept(acceptance::settle);
+                more.run();
+                lanes.delivery().persistence().journal().whenKept(done);
             }
             case CONTENTS -> hub.items().onContents(node, item.getContents(), lanes.delivery());
             case FOLLOW -> {
                 Message message =
                         WireMessages.decode(item.getFollow().getEntry().getMessage());
-                lanes.delivery().persistence().aside(message, acceptance::open, acceptance::settle, () -> hub.items()
+                lanes.delivery().persistence().aside(message, more, done, () -> hub.items()
                         .onFollow(item.getFollow(), item.getIndex(), message, lanes.delivery()));
             }
             default -> LOG.warn("node {} sent an item of a kind that is not known here", node);
@@ -108,7 +110,7 @@ final class ItemIntake {
         return 0;
     }
 
-    private long takePick(long node, int lane, PickProto pick, long index, InLane.Acceptance acceptance)
+    private long takePick(long node, int lane, PickProto pick, long index, Runnable more, Runnable done)
             throws InvalidProtocolBufferException {
         Message message = WireMessages.decode(pick.getMessage());
         SharedGroup.Member member = hub.member(pick.getClientId(), pick.getFilter());
@@ -123,7 +125,7 @@ final class ItemIntake {
             Share share = new Share(chosen.share().filter(), node, lane, pick.getKept());
             lanes.delivery().openInbox();
             PersistenceTracker persistence = lanes.delivery().persistence();
-            persistence.begin(message, acceptance::open, acceptance::settle);
+            persistence.begin(message, more, done);
             lanes.delivery().after(client.loop(), message, () -> client.deliverShared(message, chosen, share));
             persistence.end();
             return 1L << client.loop().index() & ~(1L << lanes.loop().index());
@@ -131,9 +133,9 @@ final class ItemIntake {
         if (pick.getHops() < MAX_HOPS) {
             Ticket ticket = Ticket.relayed();
             ticket.add();
-            acceptance.open();
+            more.run();
             rerouting.giveAgain(message, pick, ticket, pick.getHops() + 1);
-            ticket.whenDone(acceptance::settle);
+            ticket.whenDone(done);
             ticket.settle();
         } else {
             counters.add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));

@@ -4,11 +4,17 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.BarrierProto;
+import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
 
 /** The items that are not many; see {@link FrameWriter} for those that are. */
 final class Items {
+    /** Says nothing; whoever gets it acknowledges it. */
+    static final ItemProto QUESTION = ItemProto.newBuilder()
+            .setContents(ContentsProto.getDefaultInstance())
+            .build();
+
     private Items() {}
 
     /** A change of a retained message. */

@@ -2,7 +2,7 @@ package org.rmqtt.core.peer;
 
 import java.util.ArrayDeque;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -13,6 +13,7 @@ import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
@@ -24,7 +25,6 @@ import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.StateObserver.Gone;
 import org.rmqtt.core.wire.WireMessages;
-import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
@@ -40,11 +40,6 @@ public final class LaneSet implements Forwarder {
 
     /** A node that has not answered for so long, or not written copies, is not waited for as a keeper of copies. */
     private static final long SILENT_NANOS = 1_500_000_000L;
-
-    /** Says nothing; whoever gets it acknowledges it. */
-    private static final ItemProto QUESTION = ItemProto.newBuilder()
-            .setContents(ContentsProto.getDefaultInstance())
-            .build();
 
     /** So long a node that has left may take what is on its way to it. */
     private static final long LEFT_SECONDS = 30;
@@ -82,6 +77,9 @@ public final class LaneSet implements Forwarder {
 
     /** Lanes to lives that have ended unseen, or have left, until clients have been followed and nothing is being routed. */
     private final Map<NodeRef, OutLane> replaced = new HashMap<>();
+
+    /** The full lanes that messages have met since {@link #takeCongestion}. */
+    private final Set<OutLane> congested = new LinkedHashSet<>();
 
     private boolean flushScheduled;
     private long tickNanos;
@@ -285,6 +283,7 @@ public final class LaneSet implements Forwarder {
         OutLane lane = openLane(peer);
         if (lane.isFull() && message.qos() == QoS.AT_MOST_ONCE) {
             counters.add(Counter.DROPPED_LANE_FULL);
+            congested.add(lane);
             return null;
         }
         return lane;
@@ -350,6 +349,9 @@ public final class LaneSet implements Forwarder {
             item.ticket().add();
         }
         lane.add(item);
+        if (lane.isFull() || lane.hasTooManyParked()) {
+            congested.add(lane);
+        }
         scheduleFlush();
     }
 
@@ -369,13 +371,19 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
-    public boolean isCongested() {
-        for (OutLane lane : out.values()) {
-            if (lane.isFull()) {
-                return true;
-            }
+    public Congestion takeCongestion() {
+        if (congested.isEmpty()) {
+            return Congestion.NONE;
         }
-        return false;
+        List<OutLane> met = List.copyOf(congested);
+        congested.clear();
+        return awaitsAcks -> met.stream().anyMatch(lane -> lane.isFull() || awaitsAcks && lane.hasTooManyParked());
+    }
+
+    /** Whether the lane to a node takes no more for now. */
+    public boolean isFull(long nodeId) {
+        OutLane lane = out.get(nodeId);
+        return lane != null && lane.isFull();
     }
 
     /** Whether nothing waits for an acknowledgement of another node. */
@@ -432,7 +440,7 @@ public final class LaneSet implements Forwarder {
         delivery.catchUp();
         OutLane lane = lanes(number).get(peer.id());
         if (lane != null && lane.peer().equals(peer) && lane.stream() == frame.stream) {
-            lane.acknowledged(frame.acknowledged, frame.settles, frame.applied);
+            lane.acknowledged(frame);
         }
     }
 
@@ -453,9 +461,12 @@ public final class LaneSet implements Forwarder {
             lanes.values().forEach(lane -> lane.tick(now, paused, hub.settings().suspectNanos()));
         }
         out.values().forEach(lane -> ask(lane, now));
-        Set<Long> asked = new HashSet<>(copies.keySet());
-        asked.addAll(contents.keySet());
-        for (long node : asked) {
+        for (NodeRef peer : hub.peers()) {
+            long node = peer.id();
+            // the silence of an incarnation that has left, or has ended inside a snapshot, must not outlast it
+            NodeRef earlier = new NodeRef(node, peer.incarnation() - 1);
+            end(copies, earlier);
+            end(contents, earlier);
             boolean isSilent = isSilent(copies.get(node), now) || isSilent(contents.get(node), now);
             hub.heard(loop().index(), node, !isSilent);
         }
@@ -467,7 +478,7 @@ public final class LaneSet implements Forwarder {
         long node = lane.peer().id();
         OutLane questions = contents.get(node);
         if (lane.isSilent(now, ASK_NANOS) && (questions == null || questions.isEmpty())) {
-            sendContents(node, QUESTION, applied -> {});
+            sendContents(node, Items.QUESTION, applied -> {});
         }
     }
 

@@ -5,6 +5,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
@@ -41,6 +44,11 @@ final class OutLane {
     private final Deque<Outgoing> unsent = new ArrayDeque<>();
     private final Deque<Outgoing> sent = new ArrayDeque<>();
     private final Deque<Long> frames = new ArrayDeque<>();
+
+    /** Items that the node has received, and that wait for a session there; by number. They hold up nothing else. */
+    private final NavigableMap<Long, Outgoing> parked = new TreeMap<>();
+
+    private long parkedBytes;
     private long firstSent = 1;
     private long bytes;
     private long progressNanos;
@@ -88,18 +96,31 @@ final class OutLane {
     }
 
     boolean isEmpty() {
+        return hasDeliveredAll() && parked.isEmpty();
+    }
+
+    private boolean hasDeliveredAll() {
         return unsent.isEmpty() && sent.isEmpty();
     }
 
     Load load(long nowNanos) {
         long silent = isEmpty() ? 0 : nowNanos - progressNanos;
-        return new Load(peer.id(), blocked, frames.size(), sent.size(), unsent.size(), bytes, silent);
+        return new Load(peer.id(), blocked, frames.size(), sent.size() + parked.size(), unsent.size(), bytes, silent);
     }
 
     boolean isFull() {
-        return unsent.size() + sent.size() >= MAX_ITEMS
-                || bytes >= MAX_BYTES
-                || bytes >= FREE_BYTES && memory.budget().isCrowded(Holder.LANES);
+        return isOverLimit(unsent.size() + sent.size(), bytes - parkedBytes);
+    }
+
+    /** Parked items have the same limits, of their own. */
+    boolean hasTooManyParked() {
+        return isOverLimit(parked.size(), parkedBytes);
+    }
+
+    private boolean isOverLimit(int items, long itsBytes) {
+        return items >= MAX_ITEMS
+                || itsBytes >= MAX_BYTES
+                || itsBytes >= FREE_BYTES && memory.budget().isCrowded(Holder.LANES);
     }
 
     void add(Outgoing item) {
@@ -158,33 +179,31 @@ final class OutLane {
         flush();
     }
 
-    /**
-     * The node has accepted everything up to a number.
-     *
-     * @param settles whether it says later what its members of shared groups are done with
-     * @param applied what the node had applied then
-     */
-    void acknowledged(long upTo, boolean settles, long applied) {
-        if (upTo < firstSent) {
-            return;
+    /** The node has accepted everything up to a number, and perhaps a range behind that. */
+    void acknowledged(Frame ack) {
+        boolean isAdjacent = ack.rangeFirst <= Math.max(firstSent, ack.acknowledged + 1);
+        long upTo = isAdjacent ? Math.max(ack.acknowledged, ack.rangeLast) : ack.acknowledged;
+        if (upTo >= firstSent || hasDeliveredAll()) {
+            progressNanos = hub.env().nanoTime();
+            resendAfterNanos = FIRST_RESEND_NANOS;
+            suspected = false;
         }
-        progressNanos = hub.env().nanoTime();
         if (probe != NO_PROBE && probe <= upTo) {
             hub.forwardLatency().record(progressNanos - probeNanos);
             probe = NO_PROBE;
         }
-        resendAfterNanos = FIRST_RESEND_NANOS;
-        suspected = false;
+        if (!parked.isEmpty()) {
+            unpark(parked.headMap(ack.acknowledged, true), ack);
+            unpark(parked.subMap(ack.rangeFirst, true, ack.rangeLast, true), ack);
+        }
         while (firstSent <= upTo && !sent.isEmpty()) {
+            long number = firstSent++;
             Outgoing item = sent.poll();
-            firstSent++;
-            weigh(-item.size());
-            if (item.pick() != null) {
-                kept.accepted(item.pick().getKept(), settles);
-            }
-            item.settle();
-            if (item.taken() != null) {
-                item.taken().accept(applied);
+            if (ack.isParked(number)) {
+                parked.put(number, item);
+                parkedBytes += item.size();
+            } else {
+                accepted(item, ack);
             }
         }
         while (!frames.isEmpty() && frames.peek() <= upTo) {
@@ -193,13 +212,39 @@ final class OutLane {
         flush();
     }
 
+    private void unpark(Map<Long, Outgoing> covered, Frame ack) {
+        for (long number : List.copyOf(covered.keySet())) {
+            Outgoing item = ack.isParked(number) ? null : parked.remove(number);
+            if (item != null) {
+                parkedBytes -= item.size();
+                accepted(item, ack);
+            }
+        }
+    }
+
+    private void accepted(Outgoing item, Frame ack) {
+        weigh(-item.size());
+        if (item.pick() != null) {
+            kept.accepted(item.pick().getKept(), ack.settles);
+        }
+        item.settle();
+        if (item.taken() != null) {
+            item.taken().accept(ack.applied);
+        }
+    }
+
     /** Checks whether the node has been silent for too long, apart from a time in which this loop was paused. */
     void tick(long nowNanos, long pausedNanos, long suspectNanos) {
         progressNanos += Math.min(pausedNanos, nowNanos - progressNanos);
         if (!suspected && !isEmpty() && nowNanos - progressNanos > suspectNanos) {
             suspected = true;
+            parked.replaceAll((number, item) -> released(item));
             release(sent);
             release(unsent);
+        }
+        if (hasDeliveredAll() && isSilent(nowNanos, FIRST_RESEND_NANOS)) {
+            // the acknowledgement of the last parked item may have been lost
+            add(new Outgoing(Items.QUESTION.toByteArray(), 0, null));
         }
         if (!sent.isEmpty() && nowNanos - progressNanos > resendAfterNanos) {
             // the node may have dropped a frame because it was not yet in this life when the frame came
@@ -234,7 +279,7 @@ final class OutLane {
 
     /** What is not acknowledged, in order. */
     List<Outgoing> unacknowledged() {
-        List<Outgoing> left = new ArrayList<>(sent.size() + unsent.size());
+        List<Outgoing> left = new ArrayList<>(parked.values());
         left.addAll(sent);
         left.addAll(unsent);
         return left;
@@ -248,6 +293,8 @@ final class OutLane {
     /** Ends the lane; gives what was not acknowledged, in order. */
     List<Outgoing> end() {
         List<Outgoing> left = unacknowledged();
+        parked.clear();
+        parkedBytes = 0;
         sent.clear();
         unsent.clear();
         weigh(-bytes);

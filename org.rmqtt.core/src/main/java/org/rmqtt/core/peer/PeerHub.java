@@ -440,8 +440,11 @@ public final class PeerHub implements PeerListener, StateObserver {
     }
 
     FrameProto.Builder frame(NodeRef to) {
-        return FrameProto.newBuilder()
-                .setSenderIncarnation(own.incarnation())
+        return address(FrameProto.newBuilder(), to);
+    }
+
+    private FrameProto.Builder address(FrameProto.Builder frame, NodeRef to) {
+        return frame.setSenderIncarnation(own.incarnation())
                 .setReceiverIncarnation(to.incarnation())
                 .setApplied(applied());
     }
@@ -451,7 +454,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         return current != null && current.send(to.id(), lane, frame.build().toByteArray());
     }
 
-    boolean acknowledge(long nodeId, long itsIncarnation, int lane, long stream, long upTo) {
+    boolean acknowledge(long nodeId, long itsIncarnation, int lane, FrameProto.Builder ack) {
         NodeRef to = known.get(nodeId);
         if (to == null || to.incarnation() != itsIncarnation) {
             return true;
@@ -459,12 +462,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         PeerNetwork current = network;
         // a client that has just gone may have been left out: the other node is to know of that before it counts this
         routing.current().stamp();
-        byte[] frame = frame(to)
-                .setStream(stream)
-                .setAcknowledged(upTo)
-                .setSettles(true)
-                .build()
-                .toByteArray();
+        byte[] frame = address(ack, to).setSettles(true).build().toByteArray();
         return current != null && current.reply(nodeId, lane, frame);
     }
 

@@ -14,6 +14,7 @@ import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.CopyChangeProto;
@@ -33,7 +34,7 @@ public final class LoopReplicator {
     private final NodeJournal node;
     private final ReplicaLink link;
     private final Set<ReplicaSet> all = new LinkedHashSet<>();
-    private final Map<Long, Long> bytesInFlight = new HashMap<>();
+    private final Map<NodeRef, Long> bytesInFlight = new HashMap<>();
     private List<ReplicaSet> changed = new ArrayList<>();
 
     /** Inboxes that wait for a follower or for the journal. */
@@ -134,7 +135,8 @@ public final class LoopReplicator {
     }
 
     private void write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches) {
-        if (bytesInFlight.getOrDefault(follower.node, 0L) > MAX_IN_FLIGHT || !link.hears(follower.node)) {
+        if (bytesInFlight.getOrDefault(new NodeRef(follower.node, follower.incarnation), 0L) > MAX_IN_FLIGHT
+                || !link.hears(follower.node)) {
             blocked.add(inbox);
             return;
         }
@@ -165,9 +167,10 @@ public final class LoopReplicator {
     private void send(long target, Batch batch) {
         int bytes = batch.bytes;
         List<Sent> sent = batch.sent;
-        bytesInFlight.merge(target, (long) bytes, Long::sum);
+        NodeRef receiver = new NodeRef(target, link.life(target));
+        bytesInFlight.merge(receiver, (long) bytes, Long::sum);
         link.send(target, batch.changes.build(), batch.index, applied -> {
-            bytesInFlight.put(target, Math.max(0, bytesInFlight.getOrDefault(target, 0L) - bytes));
+            bytesInFlight.computeIfPresent(receiver, (same, all) -> all > bytes ? all - bytes : null);
             sent.forEach(each -> each.inbox().confirm(each.follower(), applied, each.position()));
             unblock();
         });
@@ -219,7 +222,7 @@ public final class LoopReplicator {
     /** A node has gone or has started a new life. */
     public void restarted(long target) {
         assert loop.isInside();
-        bytesInFlight.remove(target);
+        bytesInFlight.keySet().removeIf(receiver -> receiver.id() == target);
         all.forEach(inbox -> inbox.renew(target));
     }
 

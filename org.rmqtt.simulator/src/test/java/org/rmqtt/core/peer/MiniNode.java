@@ -164,7 +164,7 @@ final class MiniNode implements PeerItems {
 
     /** Whether publishers are not to be read. */
     boolean isCongested() {
-        return nodeDelivery.on(loop).isCongested();
+        return hub.peers().stream().anyMatch(peer -> hub.lanes(loop).isFull(peer.id()));
     }
 
     /** The client that has got a message by a shared subscription is done with it. */
