@@ -1,5 +1,6 @@
 package org.rmqtt.simulator;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -8,6 +9,7 @@ import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNetwork;
 import org.rmqtt.simulator.world.SimNode;
 
 /**
@@ -41,7 +43,7 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case SLOW_DISK -> during(on -> node.disk().setSlow(on ? dice.pick(List.of(20, 200, 2000)) : 0));
             case FULL_DISK -> during(node.disk()::setFull);
             case ONE_WAY ->
-                oneWay(cluster, node.id(), dice.pick(cluster.nodes()).id());
+                oneWay(cluster.network(), node.id(), dice.pick(cluster.nodes()).id(), dice);
             case CLOCK -> jump(node.process(), dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
             case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis));
@@ -83,12 +85,19 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
         return () -> thread.setStalled(false);
     }
 
-    private static Runnable oneWay(SimCluster cluster, long from, long to) {
-        if (from == to) {
-            return () -> {};
+    private static Runnable oneWay(SimNetwork network, long from, long to, Dice dice) {
+        List<Runnable> heal = new ArrayList<>();
+        int ports = dice.below(3);
+        if (from != to && ports != 0) {
+            heal.add(network.cutLanes(from, to));
+            if (dice.oneIn(2)) {
+                network.reset(from, to);
+            }
         }
-        cluster.network().cut(from, to);
-        return () -> cluster.network().heal(from, to);
+        if (from != to && ports != 1) {
+            heal.add(network.cutLog(from, to));
+        }
+        return () -> heal.forEach(Runnable::run);
     }
 
     private static Runnable partition(SimCluster cluster, SimNode node, Dice dice) {

@@ -30,8 +30,8 @@ public enum FaultKind {
     FULL_DISK(false),
     /** A node dies, and returns with an empty disk. */
     WIPE(false),
-    /** One link is cut in one direction. */
-    ONE_WAY(false),
+    /** One link is cut in one direction, on either port or on both. */
+    ONE_WAY(true),
     /** The wall clock of a node jumps. */
     CLOCK(false);
 

@@ -682,6 +682,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         all.put("cluster.member", member == null ? 0L : 1L);
         all.put("cluster.nodes", member == null ? 1L : hub.peers().size() + 1L);
         all.put("cluster.applied", hub.applied());
+        all.put("cluster.detours", hub.detours());
         // a session leaves a node in one step; the metric remains for those who read it
         all.put("cluster.sessions.departing", 0L);
         all.put("cluster.sessions.arriving", (long) inboxes.recovering());

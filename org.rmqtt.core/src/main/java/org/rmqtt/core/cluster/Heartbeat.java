@@ -1,5 +1,6 @@
 package org.rmqtt.core.cluster;
 
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -56,7 +57,12 @@ final class Heartbeat {
             cluster.liveness.restart();
         }
         try {
+            OptionalLong unreached = cluster.liveness.giveWay(log.status(), timeout);
             tell(AbsentLog.millisLeft(update));
+            unreached.ifPresent(node -> {
+                LOG.warn("Node {} is alive, but its Raft port is unreachable from here; transferring leadership", node);
+                log.stepDown();
+            });
             for (NodeRef dead : cluster.liveness.dead(log.status(), timeout)) {
                 cluster.replica.submit(
                         new Command.NodeDown(dead, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);

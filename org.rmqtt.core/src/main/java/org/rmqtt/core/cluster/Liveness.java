@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rmqtt.api.cluster.LogStatus;
@@ -31,6 +32,12 @@ final class Liveness implements StateObserver {
     /** Until when nodes may be silent that have said so. */
     private final Map<Long, Long> awayUntil = new ConcurrentHashMap<>();
 
+    /** When a leader last gave way because its log could not reach a node that was alive. */
+    private final Map<Long, Long> gaveWay = new ConcurrentHashMap<>();
+
+    /** Those nodes for which this one did. */
+    private final Set<Long> gaveWayHere = ConcurrentHashMap.newKeySet();
+
     private volatile long joinedNanos;
 
     private record Heard(long nanos, Set<Long> reachable) {}
@@ -57,6 +64,9 @@ final class Liveness implements StateObserver {
 
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat) {
         heard.put(fromNode, new Heard(hub.env().nanoTime(), new HashSet<>(heartbeat.getReachableList())));
+        heartbeat
+                .getLogUnreachableList()
+                .forEach(node -> gaveWay.put(node, hub.env().nanoTime()));
         if (heartbeat.getAwayMillis() > 0) {
             long millis = Math.min(heartbeat.getAwayMillis(), AbsentLog.PATIENCE.toMillis());
             awayUntil.put(fromNode, hub.env().nanoTime() + millis * 1_000_000);
@@ -79,6 +89,8 @@ final class Liveness implements StateObserver {
                 heartbeat.addReachable(peer.id());
             }
         }
+        gaveWayHere.removeIf(node -> !isYoung(gaveWay.get(node), timeoutNanos));
+        heartbeat.addAllLogUnreachable(gaveWayHere);
         HeartbeatProto said = heartbeat.build();
         hub.peers().forEach(peer -> hub.heartbeat(peer, said));
     }
@@ -170,5 +182,30 @@ final class Liveness implements StateObserver {
             return false;
         }
         return !hearsMajority(timeoutNanos);
+    }
+
+    /**
+     * Finds a node that is alive, but that the log of this leader does not reach: another leader may reach all. If that has been tried
+     * lately, the fault is the node's, and it is declared down instead.
+     *
+     * @return the node for which this leader is to give way; empty if there is none
+     */
+    OptionalLong giveWay(LogStatus status, long timeoutNanos) {
+        long halfMillis = timeoutNanos / 2_000_000;
+        if (status.leadsForMillis() <= halfMillis || hub.peers().size() < 2 || !hasMajority(status, halfMillis)) {
+            return OptionalLong.empty();
+        }
+        OptionalLong unreached = hub.peers().stream()
+                .mapToLong(NodeRef::id)
+                .filter(node -> status.silentMillis().getOrDefault(node, 0L) > halfMillis)
+                .filter(node -> hasSpoken(node) && hears(node, timeoutNanos / 3) && !isExcused(node))
+                .filter(node -> !isYoung(upSince.getOrDefault(node, joinedNanos), timeoutNanos / 2))
+                .filter(node -> !gaveWay.containsKey(node) || !isYoung(gaveWay.get(node), 2 * timeoutNanos))
+                .findFirst();
+        unreached.ifPresent(node -> {
+            gaveWay.put(node, hub.env().nanoTime());
+            gaveWayHere.add(node);
+        });
+        return unreached;
     }
 }

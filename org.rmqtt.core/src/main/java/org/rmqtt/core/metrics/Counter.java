@@ -89,6 +89,8 @@ public enum Counter {
     RETAINED_REPLICATED("retained.replicated"),
     RETAINED_TOO_FAR_AHEAD("retained.refused.clock"),
     STATE_MISMATCH("cluster.state.mismatch"),
+    FRAME_RELAYED("cluster.frames.relayed"),
+    RELAY_DROPPED("cluster.frames.relay.dropped"),
     EVENT_DROPPED("events.dropped"),
     PLUGIN_FAILURE("plugin.failures");
 

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
-import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -138,7 +137,7 @@ final class OutLane {
 
     /** Sends what waits, as far as the network takes it. */
     void flush() {
-        PeerNetwork network = hub.network();
+        Detours network = hub.network();
         blocked = network == null && !unsent.isEmpty();
         while (network != null
                 && !unsent.isEmpty()

@@ -77,7 +77,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private final List<NodeRef> reportTo = new ArrayList<>();
     private final Set<NodeRef> reportsUnderWay = ConcurrentHashMap.newKeySet();
     private volatile PeerSettings settings = PeerSettings.DEFAULT;
-    private volatile PeerNetwork network;
+    private volatile Detours network;
     private volatile PeerItems items;
     private volatile Function<Message, RetainedProto> retainer;
     private volatile NodeRef own = new NodeRef(0, 0);
@@ -103,6 +103,18 @@ public final class PeerHub implements PeerListener, StateObserver {
         retainer = newRetainer;
         for (LaneSet set : lanes) {
             tick(set);
+        }
+        probe();
+    }
+
+    /** Not on a loop: a busy one must not delay the search for a detour. */
+    private void probe() {
+        Detours current = network;
+        if (!closed) {
+            env.schedule(this::probe, TICK_MILLIS);
+            if (current != null) {
+                current.probe();
+            }
         }
     }
 
@@ -131,10 +143,25 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     /** Uses a network from now on; null for none. */
     public void use(PeerNetwork newNetwork) {
-        network = newNetwork;
-        if (newNetwork != null) {
-            newNetwork.listen(this);
+        Detours detours = newNetwork == null ? null : new Detours(newNetwork, this, laneNumbers(), counters);
+        network = detours;
+        if (detours != null) {
+            newNetwork.listen(detours);
         }
+    }
+
+    private List<Integer> laneNumbers() {
+        List<Integer> numbers = new ArrayList<>();
+        for (int loop = 0; loop < lanes.length; loop++) {
+            numbers.addAll(List.of(loop, CONTENT_LANES + loop, COPY_LANES + loop));
+        }
+        return numbers;
+    }
+
+    /** How many nodes this one reaches through a third one. */
+    public long detours() {
+        Detours current = network;
+        return current == null ? 0 : current.count();
     }
 
     /** This node is part of a cluster with these nodes up; while nothing is applied. */
@@ -362,7 +389,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         return env;
     }
 
-    PeerNetwork network() {
+    Detours network() {
         return network;
     }
 
@@ -450,7 +477,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     }
 
     private boolean sendFrame(NodeRef to, int lane, FrameProto.Builder frame) {
-        PeerNetwork current = network;
+        Detours current = network;
         return current != null && current.send(to.id(), lane, frame.build().toByteArray());
     }
 
@@ -459,7 +486,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         if (to == null || to.incarnation() != itsIncarnation) {
             return true;
         }
-        PeerNetwork current = network;
+        Detours current = network;
         // a client that has just gone may have been left out: the other node is to know of that before it counts this
         routing.current().stamp();
         byte[] frame = address(ack, to).setSettles(true).build().toByteArray();

@@ -112,7 +112,7 @@ public final class SimLog {
     }
 
     private boolean talk(Server one, Server other) {
-        return one.isUp() && other.isUp() && network.isOpenBothWays(one.id, other.id);
+        return one.isUp() && other.isUp() && network.isLogOpen(one.id, other.id) && network.isLogOpen(other.id, one.id);
     }
 
     private boolean isMajority(Predicate<Server> which) {
@@ -304,7 +304,7 @@ public final class SimLog {
             inFlight = batch;
             sentMillis = scheduler.millis();
             scheduler.after(network.latency(), () -> {
-                if (target == leader && network.isOpen(id, target.id) && target.isUp()) {
+                if (target == leader && network.isLogOpen(id, target.id) && target.isUp()) {
                     batch.takenMillis = target.process.currentTimeMillis();
                     uncommitted.add(batch);
                     scheduler.after(2 * network.latency() + Scheduler.MILLIS, SimLog.this::commit);

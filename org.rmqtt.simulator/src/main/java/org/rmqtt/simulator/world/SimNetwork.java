@@ -1,5 +1,6 @@
 package org.rmqtt.simulator.world;
 
+import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,11 @@ public final class SimNetwork {
     /** How many faults cut the path from one node to another. */
     private final int[][] cuts = new int[MAX_NODES][MAX_NODES];
 
+    /** The same for the Raft port alone, and for the node port alone. */
+    private final int[][] logCuts = new int[MAX_NODES][MAX_NODES];
+
+    private final int[][] laneCuts = new int[MAX_NODES][MAX_NODES];
+
     private final Map<Long, Port> ports = new TreeMap<>();
     private final List<Long> nodeIds;
 
@@ -57,6 +63,22 @@ public final class SimNetwork {
         cuts[(int) from][(int) to]--;
     }
 
+    /** Silently drops the packets of the Raft port from one node to another; returns what heals that. */
+    public Runnable cutLog(long from, long to) {
+        logCuts[(int) from][(int) to]++;
+        return () -> logCuts[(int) from][(int) to]--;
+    }
+
+    /** The same for the node port. */
+    public Runnable cutLanes(long from, long to) {
+        laneCuts[(int) from][(int) to]++;
+        return () -> laneCuts[(int) from][(int) to]--;
+    }
+
+    boolean isLogOpen(long from, long to) {
+        return cuts[(int) from][(int) to] + logCuts[(int) from][(int) to] == 0;
+    }
+
     /** Resets the connections between two nodes. */
     public void reset(long one, long other) {
         Optional.ofNullable(ports.get(one)).ifPresent(port -> port.link(other).lose());
@@ -64,7 +86,7 @@ public final class SimNetwork {
     }
 
     boolean isOpen(long from, long to) {
-        return cuts[(int) from][(int) to] == 0;
+        return cuts[(int) from][(int) to] + laneCuts[(int) from][(int) to] == 0;
     }
 
     boolean isOpenBothWays(long one, long other) {
@@ -87,6 +109,7 @@ public final class SimNetwork {
         private final long id;
         private final SimProcess process;
         private final Map<Long, Link> links = new TreeMap<>();
+        private final Map<String, Function<Question, CompletionStage<byte[]>>> answerers = new TreeMap<>();
         private PeerListener listener;
         private boolean isClosed;
 
@@ -148,13 +171,27 @@ public final class SimNetwork {
 
         @Override
         public CompletionStage<byte[]> ask(long nodeId, String subject, byte[] question) {
-            return CompletableFuture.failedFuture(
-                    new UnsupportedOperationException("the core asks nothing in a Raft cluster"));
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            scheduler.after(latency(), () -> {
+                Port target = ports.get(nodeId);
+                if (target == null && isOpenBothWays(id, nodeId)) {
+                    process.schedule(() -> answer.completeExceptionally(new IOException("connection refused")), 0);
+                } else if (isOpenBothWays(id, nodeId)) {
+                    target.process.schedule(
+                            () -> target.answerers
+                                    .get(subject)
+                                    .apply(new Question(id, question))
+                                    .thenAccept(bytes -> scheduler.after(
+                                            latency(), () -> process.schedule(() -> answer.complete(bytes), 0))),
+                            0);
+                }
+            });
+            return answer;
         }
 
         @Override
         public void answerLater(String subject, Function<Question, CompletionStage<byte[]>> answerer) {
-            throw new UnsupportedOperationException("the core answers nothing in a Raft cluster");
+            answerers.put(subject, answerer);
         }
     }
 

@@ -31,6 +31,11 @@ final class Forwarding {
     private static final Logger LOG = LoggerFactory.getLogger(Forwarding.class);
     private static final long BACK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A question that waits for longer may be on a link that silently drops traffic. */
+    private static final long OVERDUE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
+
+    private static final long PROBE_MILLIS = 700;
+
     private final Supplier<PeerNetwork> networks;
     private volatile CompletableFuture<Long> asked = CompletableFuture.completedFuture(NO_PLACE);
     private volatile boolean silent;
@@ -39,8 +44,8 @@ final class Forwarding {
     private RaftNode node;
     private long leader;
     private volatile long term;
-    private long sent;
-    private long probed;
+    private volatile long sent;
+    private long probed = System.nanoTime();
     private int probes;
 
     /** The node that passes questions on, or the leader itself. */
@@ -120,7 +125,7 @@ final class Forwarding {
     /** Looks whether there is still something to wait for, and for a better way; now and then. */
     void look() {
         if (asked.isDone()) {
-            if (node != null && via != leader && System.nanoTime() - probed > BACK_NANOS) {
+            if (node != null && !probing && via != leader && System.nanoTime() - probed > BACK_NANOS) {
                 probe(leader);
             }
         } else if (!node.isAlive() || node.leader() != leader || node.term() != term) {
@@ -129,9 +134,22 @@ final class Forwarding {
                 && System.nanoTime() - sent
                         > node.settings().raft().timeoutMax().toNanos()) {
             unknown(asked, "no way to the leader");
-        } else if (silent) {
+        } else if (silent && !probing) {
             probe(nextWay());
+        } else if (!probing && System.nanoTime() - sent > OVERDUE_NANOS && System.nanoTime() - probed > OVERDUE_NANOS) {
+            checkWay();
         }
+    }
+
+    /** Tells a leader that is slow from a way that is silent. */
+    private void checkWay() {
+        CompletableFuture<Long> place = asked;
+        reaches(via).thenAccept(isReached -> {
+            if (!isReached && asked == place) {
+                sent = System.nanoTime();
+                silent = true;
+            }
+        });
     }
 
     private static void unknown(CompletableFuture<Long> place, String why) {
@@ -147,23 +165,27 @@ final class Forwarding {
     }
 
     private void probe(long way) {
-        if (probing) {
-            return;
-        }
-        probing = true;
-        probed = System.nanoTime();
         CompletableFuture<Long> place = asked;
         long inTerm = term;
-        (way == leader
+        reaches(way).thenAccept(isReached -> {
+            if (isReached && term == inTerm) {
+                go(way);
+                unknown(place, "a leader that has not answered");
+            }
+        });
+    }
+
+    /** Whether the leader answers that way. One at a time. */
+    private CompletableFuture<Boolean> reaches(long way) {
+        probing = true;
+        probed = System.nanoTime();
+        return (way == leader
                         ? network.ask(leader, Greeting.SUBJECT, new byte[0])
                         : network.ask(way, Submitter.RELAY, question(new byte[0])))
-                .whenComplete((answer, failure) -> {
-                    probing = false;
-                    if (failure == null && answer.length > 0 && term == inTerm) {
-                        go(way);
-                        unknown(place, "a leader that has not answered");
-                    }
-                });
+                .handle((answer, failure) -> failure == null && answer.length > 0)
+                .toCompletableFuture()
+                .completeOnTimeout(false, PROBE_MILLIS, TimeUnit.MILLISECONDS)
+                .whenComplete((isReached, failure) -> probing = false);
     }
 
     private void go(long way) {
