@@ -39,6 +39,7 @@ final class Bridge implements BridgeControl {
     private final BridgePlugin plugin;
     private final Site site;
     private final Outlet outlet;
+    private final boolean isIngress;
     /** Null if each node takes messages in, and none go out. */
     private final Feed feed;
 
@@ -49,17 +50,24 @@ final class Bridge implements BridgeControl {
     private volatile long endNanos;
     private volatile boolean isOpening;
     private volatile String warning = "";
+
+    /** Null until it is known. */
+    private volatile ClusterView cluster;
+
     private CompletableFuture<Void> test = CompletableFuture.completedFuture(null);
 
     // of its thread
     private Link link;
+
+    /** The node that the link names itself after; 0 for the cluster. */
+    private long linkNode;
+
     private boolean isOpen;
     private long pauseNanos = FIRST_PAUSE_NANOS;
     private long retryNanos = System.nanoTime();
     private long lookNanos = retryNanos;
     private long openedNanos;
     private long answeredNanos;
-    private long looks;
 
     Bridge(BridgePlugin plugin, BundleContext context, BrokerRuntime runtime, Table settings, Meters meters) {
         this.plugin = plugin;
@@ -67,6 +75,7 @@ final class Bridge implements BridgeControl {
         site = new Site(context, runtime, plugin.plugin(), settings, meters, () -> LockSupport.unpark(thread));
 
         List<Route> routes = plugin.routes(settings);
+        isIngress = routes.isEmpty();
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
         outlet = new Outlet(site, routes, queue.maxAge());
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
@@ -129,13 +138,17 @@ final class Bridge implements BridgeControl {
             disconnect(true);
         }
         boolean isPaused = site.settings().flag("paused");
-        if (isPaused || feed != null && !feed.isHere()) {
+        if (isPaused || feed != null && !feed.isHere() || isLeftToTheCluster()) {
             finish();
             if (!isPaused && link != null) {
                 // another node may use the session that the link has there
                 disconnect(true);
             }
             become(isPaused ? State.PAUSED : State.STANDBY, "");
+        } else if (link != null && linkNode != actsFor(cluster)) {
+            // the node has joined or left a cluster
+            finish();
+            disconnect(true);
         } else if (!isOpen && System.nanoTime() - retryNanos >= 0) {
             connect();
         }
@@ -149,19 +162,35 @@ final class Bridge implements BridgeControl {
         }
     }
 
+    /** What a node that has left its cluster took in, the cluster's subscribers would miss. */
+    private boolean isLeftToTheCluster() {
+        ClusterView known = cluster;
+        return isIngress
+                && known != null
+                && known.figures().containsKey("left_cluster")
+                && !site.settings().flag("on_every_node");
+    }
+
+    private long actsFor(ClusterView view) {
+        // a node that was declared down is no member for a moment, but does not run the bridge on its own then
+        boolean isMember =
+                !view.figures().containsKey("left_cluster") && (view.member() || link != null && linkNode == 0);
+        return isMember && feed != null && !site.settings().flag("on_every_node") ? 0 : view.nodeId();
+    }
+
     private void connect() throws Exception {
         if (state != State.DOWN) {
             become(State.CONNECTING, "");
         }
         isOpening = true;
         try {
-            ClusterView cluster = site.runtime().cluster().toCompletableFuture().get();
-            Trail.setCluster(cluster);
+            see(site.runtime().cluster().toCompletableFuture().get());
+            if (isLeftToTheCluster()) {
+                return;
+            }
             if (link == null) {
-                site.setNode(
-                        cluster.member() && feed != null && !site.settings().flag("on_every_node")
-                                ? 0
-                                : cluster.nodeId());
+                linkNode = actsFor(cluster);
+                site.setNode(linkNode);
                 link = plugin.link(site);
             }
             isOpen = true;
@@ -176,14 +205,17 @@ final class Bridge implements BridgeControl {
         flow(true);
     }
 
+    private void see(ClusterView view) {
+        cluster = view;
+        Trail.setCluster(view);
+    }
+
     private void look() throws Exception {
         site.meters().sample();
         if (feed != null && feed.isHere()) {
             site.meters().queueHasDropped(site.queue().dropped());
         }
-        if (looks++ % 10 == 0) {
-            site.runtime().cluster().thenAccept(Trail::setCluster);
-        }
+        site.runtime().cluster().thenAccept(this::see);
         warning = link == null ? "" : link.warning();
         if (!isOpen) {
             return;

@@ -9,6 +9,7 @@ import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimDisk;
 import org.rmqtt.simulator.world.SimNetwork;
 import org.rmqtt.simulator.world.SimNode;
 
@@ -21,7 +22,7 @@ import org.rmqtt.simulator.world.SimNode;
  */
 record Fault(FaultKind kind, long startMillis, long durationMillis, int target, long seed) {
     /** Begins the fault; returns what ends it. */
-    Runnable begin(SimCluster cluster) {
+    Runnable begin(SimCluster cluster, FaultBudget budget) {
         Dice dice = new Dice(seed);
         SimNode any = cluster.nodes().get(target);
         SimNode node = dice.oneIn(4) && cluster.log().leader() != 0
@@ -33,9 +34,14 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case POWER -> restart(dice.oneIn(4) ? cluster.nodes() : List.of(node), SimNode::losePower);
             case TERMINATE -> restart(List.of(node), SimNode::terminate);
             case WIPE ->
-                restart(List.of(node), lost -> {
-                    lost.losePower();
-                    lost.disk().wipe();
+                loseDisk(budget, node, () -> {
+                    node.losePower();
+                    node.disk().wipe();
+                });
+            case ROT ->
+                loseDisk(budget, node, () -> {
+                    node.kill();
+                    node.disk().rot(dice.pick(List.of(SimDisk.Rot.values())));
                 });
             case PAUSE -> node.pause();
             case STALL -> stall(node, dice);
@@ -44,10 +50,16 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case FULL_DISK -> during(node.disk()::setFull);
             case ONE_WAY ->
                 oneWay(cluster.network(), node.id(), dice.pick(cluster.nodes()).id(), dice);
-            case CLOCK -> jump(node.process(), dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
+            case CLOCK -> budget.jump(node, dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
-            case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis));
-            case STORAGE_RESTART -> once(() -> node.restartStorage(durationMillis));
+            case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, true));
+            case DETACH -> once(() -> node.stopPlugin(durationMillis, false));
+            case STORAGE_RESTART ->
+                once(() -> {
+                    if (budget.takeDisk(node)) {
+                        node.restartStorage(durationMillis);
+                    }
+                });
         };
     }
 
@@ -66,8 +78,8 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
         return () -> {};
     }
 
-    private static Runnable jump(SimProcess process, int millis) {
-        return process == null ? () -> {} : during(on -> process.setClockOffset(on ? millis : 0));
+    private static Runnable loseDisk(FaultBudget budget, SimNode node, Runnable loss) {
+        return restart(List.of(node), budget.takeDisk(node) ? lost -> loss.run() : SimNode::kill);
     }
 
     static Runnable stall(SimNode node, Dice dice) {

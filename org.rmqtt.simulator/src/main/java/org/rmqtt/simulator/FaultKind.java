@@ -19,21 +19,25 @@ public enum FaultKind {
     /** The nodes are split into two sides, silently or with resets. */
     PARTITION(true),
     /** A node shuts down gracefully, and is started again. */
-    TERMINATE(false),
+    TERMINATE(true),
     /** The cluster plug-in is updated in place. */
-    UPDATE(false),
-    /** The cluster plug-in is stopped, and started again. */
-    PLUGIN_STOP(false),
+    UPDATE(true),
+    /** The cluster plug-in is stopped with {@code on_stop = "drain"}, and started again. */
+    PLUGIN_STOP(true),
     /** The storage plug-in is restarted. */
-    STORAGE_RESTART(false),
+    STORAGE_RESTART(true),
     /** Writes to a disk fail. */
-    FULL_DISK(false),
+    FULL_DISK(true),
     /** A node dies, and returns with an empty disk. */
-    WIPE(false),
+    WIPE(true),
+    /** A node dies, and returns with a flipped bit, a truncated segment or a missing one. */
+    ROT(true),
     /** One link is cut in one direction, on either port or on both. */
     ONE_WAY(true),
     /** The wall clock of a node jumps. */
-    CLOCK(false);
+    CLOCK(true),
+    /** The cluster plug-in is stopped, and the node keeps its clients. They miss messages then, so runs are expected to fail. */
+    DETACH(false);
 
     private final boolean isOnByDefault;
 

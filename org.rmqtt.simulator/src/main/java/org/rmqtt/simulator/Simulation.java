@@ -38,6 +38,7 @@ public final class Simulation {
     private final SimCluster cluster;
     private final Scheduler scheduler;
     private final Workload workload;
+    private final FaultBudget budget;
     private final List<Fault> faults = new ArrayList<>();
     private final Set<Integer> skipped;
     private final boolean stallsAtCommits;
@@ -80,6 +81,11 @@ public final class Simulation {
         List<FaultKind> swarm = new ArrayList<>(EnumSet.copyOf(kinds));
         FaultKind always = dice.pick(swarm);
         swarm.removeIf(kind -> kind != always && dice.oneIn(2));
+        if (nodes == 1) {
+            Set<FaultKind> beyond = FaultBudget.beyondOneNode(swarm);
+            swarm.replaceAll(kind -> beyond.contains(kind) ? FaultKind.PAUSE : kind);
+        }
+        this.budget = new FaultBudget(cluster);
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         // without its storage plug-in a node acknowledges from memory
         if (!swarm.contains(FaultKind.STORAGE_RESTART)) {
@@ -174,7 +180,7 @@ public final class Simulation {
 
     private void begin(Fault fault) {
         if (inAmbush.remove(fault)) {
-            Runnable end = fault.begin(cluster);
+            Runnable end = fault.begin(cluster, budget);
             scheduler.afterMillis(fault.durationMillis() - 5, () -> workload.stir(10));
             scheduler.afterMillis(fault.durationMillis(), () -> {
                 cluster.note("FAULT " + fault.kind() + " ends");

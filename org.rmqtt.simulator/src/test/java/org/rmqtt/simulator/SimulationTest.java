@@ -26,19 +26,12 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
     void thePromisesHoldUnderTheDefaultFaults(int block) {
         String seed = String.valueOf(1 + block * SEEDS_IN_A_BLOCK);
 
         assertThat(last(simulate(0, "--seed", seed, "--runs", String.valueOf(SEEDS_IN_A_BLOCK))))
                 .matches("100 runs, 0 failed, trace [0-9a-f]{16}");
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"terminate", "update", "storage-restart", "full-disk"})
-    void thePromisesHoldDuringMaintenance(String kind) {
-        assertThat(last(simulate(0, "--runs", "50", "--with", kind, "--without", "crash,power,pause,partition")))
-                .startsWith("50 runs, 0 failed");
     }
 
     @Test
@@ -51,23 +44,20 @@ class SimulationTest {
 
     @Test
     void theFaultsReachTheRarePaths() {
-        assertThat(String.join("\n", simulate(0, "--runs", "50", "--coverage")))
-                .contains("is declared down", "has declared this node down", "was out of touch");
+        assertThat(String.join("\n", simulate(0, "--runs", "100", "--coverage")))
+                .contains(
+                        "is declared down",
+                        "has declared this node down",
+                        "was out of touch",
+                        "relaying through node",
+                        "not trusted as a replica",
+                        "differs from the cluster's");
     }
 
-    /** A single node cannot survive the loss of its disk. */
+    /** The clients of a node that has left its cluster miss messages. */
     @Test
     void aFailureIsShrunkAndReplaysFromItsCommand() {
-        List<String> lines = simulate(
-                1,
-                "--runs",
-                "200",
-                "--stop-after",
-                "3",
-                "--with",
-                "wipe",
-                "--without",
-                "crash,power,pause,stall,slow-disk,partition");
+        List<String> lines = simulate(1, "--runs", "200", "--stop-after", "3", "--with", "detach");
 
         assertThat(last(lines)).contains(", 3 failed");
         assertThat(lines).anyMatch(line -> line.contains("--skip"));

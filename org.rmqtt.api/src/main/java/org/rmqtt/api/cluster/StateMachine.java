@@ -67,6 +67,11 @@ public interface StateMachine {
         return 0;
     }
 
+    /** The clock by which a leader stamps commands for {@link #apply}; it may differ from the machine's. Any thread. */
+    default long currentTimeMillis() {
+        return System.currentTimeMillis();
+    }
+
     /** An unchanging state. */
     interface Image extends AutoCloseable {
         /** The value of {@link StateMachine#applied} that it shows. */

@@ -69,6 +69,14 @@ public interface Journal {
         return "";
     }
 
+    /**
+     * How often the storage was found to have lost records that were on stable storage, over all processes. A node of a cluster does not
+     * trust its replicas after this has risen. Valid after {@link #recover}; any thread.
+     */
+    default long losses() {
+        return 0;
+    }
+
     /** Forgets every record, those not written yet included. */
     void clear();
 }

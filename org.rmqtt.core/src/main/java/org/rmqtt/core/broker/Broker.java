@@ -30,6 +30,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.feed.Feeds;
@@ -70,7 +71,7 @@ public final class Broker implements AutoCloseable {
     private static final long SAMPLE_SECONDS = 5;
     private static final long CLOSE_SECONDS = 5;
 
-    private final Environment env;
+    private final ClusterClock env;
     private final List<SessionLoop> loops;
     private final Counters counters;
     private final ShownCounters shownCounters;
@@ -98,8 +99,8 @@ public final class Broker implements AutoCloseable {
     private volatile boolean closed;
 
     /** A standalone node without a journal. */
-    public Broker(Environment env, long nodeId, SessionLoops sessionLoops) {
-        this.env = env;
+    public Broker(Environment machine, long nodeId, SessionLoops sessionLoops) {
+        env = new ClusterClock(machine);
         memory = new MemoryBudget(env, MemoryBudget.heapShare(env, MemoryBudget.DEFAULT_PERCENT));
         retained = new RetainedMessages(env, memory);
         stats = new Stats(this);
@@ -141,6 +142,7 @@ public final class Broker implements AutoCloseable {
                 counters,
                 this::finishClients,
                 this::disconnectClients,
+                limits::reopen,
                 new PublisherHold(env, this::holdClients));
         cluster = new Cluster(parts);
         broadcast = new BroadcastNode(parts, services, cluster, this::gate);

@@ -71,7 +71,8 @@ public final class ClusterComponent {
                         terms.batchSize(),
                         terms.framesUnderWay(),
                         terms.downTimeout().toNanos()),
-                new ReplicaPolicy(terms.replicas(), terms.minReplicas())));
+                new ReplicaPolicy(terms.replicas(), terms.minReplicas()),
+                terms.drainsOnStop()));
     }
 
     void removeClusterTerms(ClusterTerms terms) {

@@ -82,7 +82,12 @@ final class LogBinding {
     }
 
     private void leave(CommandLog log) {
-        feeds.leave(() -> cluster.unsetLog(log, false));
+        cluster.announceLeave();
+        if (cluster.drainsOnStop()) {
+            cluster.unsetLog(log, true);
+        } else {
+            feeds.leave(() -> cluster.unsetLog(log, false));
+        }
     }
 
     /** The broker ends: nothing is awaited any more. */

@@ -37,6 +37,7 @@ import org.rmqtt.core.cluster.RouteScan;
 import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.session.BrokerMessages;
@@ -64,7 +65,7 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public CompletionStage<Boolean> publish(Message given) {
         // a message that a plug-in publishes again is no duplicate
-        Message message = given.withNumber(0);
+        Message message = MessageTime.fromMachine(given, broker.env()).withNumber(0);
         CompletableFuture<Boolean> done = new CompletableFuture<>();
         broker.systemLoop().execute(() -> {
             if (message.origin().kind() == Origin.Kind.ADMIN || message.topic().startsWith("$SYS/")) {

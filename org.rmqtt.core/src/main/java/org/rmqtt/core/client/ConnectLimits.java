@@ -24,6 +24,11 @@ public final class ConnectLimits {
         shuttingDown = true;
     }
 
+    /** Undoes {@link #shutDown}. */
+    public void reopen() {
+        shuttingDown = false;
+    }
+
     int maxWillBytes() {
         return maxWillBytes;
     }

@@ -21,6 +21,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
@@ -142,7 +143,8 @@ final class PublishFlow {
     /** A message of a plug-in, which is answered with PUBACK whatever its QoS. */
     void onInner(Message message, int packetId, long delaySeconds) {
         intercept(new Incoming(
-                message.withNumber(context.delivery().nextNumber()),
+                MessageTime.fromMachine(message, context.env())
+                        .withNumber(context.delivery().nextNumber()),
                 QoS.AT_LEAST_ONCE,
                 packetId,
                 delaySeconds > 0 ? delaySeconds : NOW));

@@ -18,9 +18,11 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.cluster.failover.RejoinBarrier;
+import org.rmqtt.core.cluster.failover.SessionLosses;
 import org.rmqtt.core.cluster.failover.StateInstaller;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.ReplyHandler;
@@ -67,12 +69,14 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     final RetainedSync retainedSync;
     final InboxMover inboxes;
     final Heartbeat heartbeat;
+    final Witnesses witnesses;
     final RejoinBarrier rejoinBarrier;
     final ScheduledExecutorService thread;
     final Operations operations;
     final StandaloneLog standalone;
     private final StateInstaller installer;
-    private final StateObserver reaper;
+    private final SessionReaper reaper;
+    private final SessionLosses losses;
     private final MemberReadiness readiness = new MemberReadiness(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
     private volatile CommandLog log;
@@ -98,6 +102,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** Null until the clients are told that the process ends. */
     private CompletableFuture<Void> clientsFinished;
 
+    private volatile boolean isProcessEnding;
+
+    /** Whether the node has left a cluster, and has not joined again. */
+    private volatile boolean hasLeft;
+
     private volatile PersistentClients kept;
     private volatile Function<BrokerState, StateObserver> loneObserver = state -> new StateObserver() {};
 
@@ -115,6 +124,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         this.retainedSync =
                 new RetainedSync(parts.retained(), hub, parts.loops().get(0), env::nanoTime);
         this.reaper = new SessionReaper(parts.registry());
+        this.losses = new SessionLosses(env, parts.log(), parts.counters());
         this.inboxes = new InboxMover(
                 parts.nodeId(),
                 parts.loops(),
@@ -125,7 +135,9 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 parts.nodeDelivery(),
                 hub,
                 parts.log(),
+                losses,
                 thread);
+        this.witnesses = new Witnesses(parts.env(), inboxes.kept().identity());
         this.installer = new StateInstaller(
                 parts.nodeId(),
                 parts.loops(),
@@ -144,6 +156,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                         retainedSync,
                         copies,
                         liveness,
+                        witnesses,
                         replica,
                         parts.counters()),
                 message -> copies.current(message.topic()));
@@ -241,11 +254,16 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         installReplica(state, ref, leftBehind);
         member = ref;
         parts.retained().replicate(parts.nodeId());
-        retainedSync.joined();
+        retainedSync.joined(replicas().identity().isSuspect());
         parts.side().setLeftBehind(Set.of());
         parts.side().setEverywhere(this::whenAppliedEverywhere);
         parts.side().setInboxes(inboxes);
         parts.log().open(replica, ref);
+        hasLeft = false;
+        if (!isProcessEnding) {
+            clientsFinished = null;
+            parts.admitClients().run();
+        }
     }
 
     /** The last step of leaving: continues with a standalone log and these sessions. */
@@ -273,6 +291,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         replica.takeBack(parts.log()::submit);
         leaveBarrier = null;
         retainedSync.forget();
+        parts.env().forgetPeers();
         standalone.open();
         moveTo(Membership.STANDALONE);
         LOG.info("node {} goes on without the cluster", parts.nodeId());
@@ -292,6 +311,16 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 .configure(
                         newSettings.subscribeAckAll(),
                         newSettings.handoverLimit().toMillis());
+    }
+
+    /** The plug-in is being stopped: from now on, and until the node joins again, it says that it has left its cluster. */
+    public void announceLeave() {
+        hasLeft |= isMember();
+    }
+
+    /** Whether clients are to be sent to other nodes when the plug-in is stopped. */
+    public boolean drainsOnStop() {
+        return settings.drainsOnStop();
     }
 
     ClusterSettings settings() {
@@ -315,6 +344,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** A network is there, or none any more. */
     public void setNetwork(PeerNetwork network) {
         hub.use(network);
+        witnesses.use(network);
         if (network == null) {
             waitForCluster(false);
         }
@@ -406,7 +436,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /**
      * The log is about to go: this node leaves, within five seconds, or fifteen if it drains, and goes on alone.
      *
-     * @param drain the node itself is about to stop: clients are disconnected and all sessions handed over
+     * @param drain clients are disconnected, all sessions are handed over, and new clients are refused until the node joins again
      */
     public void unsetLog(CommandLog oldLog, boolean drain) {
         if (log != oldLog) {
@@ -420,6 +450,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
     public void finish() {
+        isProcessEnding = true;
         if (member != null) {
             await(this::finishOnce, FINISH_MILLIS);
         }
@@ -567,8 +598,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
             return new LeaveOperation(this).run(ref, drain);
         }
         parts.log().close();
-        becomeStandalone(drain ? List.of() : returning);
-        return Operations.DONE;
+        CompletableFuture<Void> closed =
+                drain ? parts.closeClients().apply(ReasonCode.SERVER_SHUTTING_DOWN) : Operations.DONE;
+        return operations
+                .within(closed, FINISH_MILLIS)
+                .thenRunAsync(() -> becomeStandalone(drain ? List.of() : returning), thread);
     }
 
     private void whenAppliedEverywhere(long index, SessionLoop loop, Runnable then) {
@@ -593,11 +627,14 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         }
     }
 
-    /** The others think that this node is dead; its clients keep their connections and are imported again. */
+    /** The others think that this node is dead. Clean sessions that miss nothing keep their connections, and are imported again. */
     private void declaredDown(BrokerState before, NodeRef ref) {
         moveTo(Membership.EXPELLED);
         member = null;
-        returning = Imports.of(before, ref, true);
+        Map<Boolean, List<Imports.Session>> byLoss = Imports.of(before, ref, true).stream()
+                .collect(Collectors.partitioningBy(Imports.Session::missesMessages));
+        byLoss.get(true).forEach(each -> reaper.missedMessages(each.client()));
+        returning = byLoss.get(false);
         former = new FormerPlaces(before);
         LOG.warn("the cluster has declared this node down; it joins again with {} connected clients", returning.size());
         parts.log().close();
@@ -649,7 +686,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
         return read(state -> Views.cluster(
-                state, parts.nodeId(), member != null, log, readiness.trouble(), heartbeat.oneCopySeconds()));
+                state, parts.nodeId(), member != null, log, readiness.trouble(), heartbeat.oneCopySeconds(), hasLeft));
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
@@ -683,6 +720,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         all.put("cluster.nodes", member == null ? 1L : hub.peers().size() + 1L);
         all.put("cluster.applied", hub.applied());
         all.put("cluster.detours", hub.detours());
+
         // a session leaves a node in one step; the metric remains for those who read it
         all.put("cluster.sessions.departing", 0L);
         all.put("cluster.sessions.arriving", (long) inboxes.recovering());
@@ -690,6 +728,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         all.put("cluster.copies.one", copies.one());
         all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : heartbeat.oneCopySeconds());
         all.put("cluster.copies.none", copies.none());
+        all.put("cluster.copies.lost", losses.recent());
         all.put("cluster.commands.waiting", (long) replica.waiting());
         all.put("cluster.commands.refused.clock", replica.ahead());
         return all;

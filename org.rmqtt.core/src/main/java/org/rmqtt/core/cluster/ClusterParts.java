@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.delivery.NodeDelivery;
-import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
 import org.rmqtt.core.metrics.Counters;
@@ -24,10 +24,11 @@ import org.rmqtt.core.session.SessionRegistry;
  * @param homes the loop for the session of a client that comes without a connection
  * @param finishClients lets nobody in any more, and waits a moment for the answers to what is under way
  * @param closeClients disconnects all clients
+ * @param admitClients undoes {@code finishClients}
  * @param publishers lets the clients not be read for a while
  */
 public record ClusterParts(
-        Environment env,
+        ClusterClock env,
         long nodeId,
         List<SessionLoop> loops,
         LogSwitch log,
@@ -41,6 +42,7 @@ public record ClusterParts(
         Counters counters,
         Supplier<CompletableFuture<Void>> finishClients,
         Function<ReasonCode, CompletableFuture<Void>> closeClients,
+        Runnable admitClients,
         PublisherHold publishers) {
     /** Makes sessions without a connection. */
     public Function<String, Session> shells() {

@@ -14,6 +14,7 @@ import org.rmqtt.core.replication.ReplicaPolicy;
  * @param handoverLimit how long a CONNECT waits for the session of another node
  * @param peers how lanes work
  * @param replicas how many nodes store each inbox
+ * @param drainsOnStop whether clients are sent to other nodes when the plug-in is stopped
  */
 public record ClusterSettings(
         Duration nodeDownTimeout,
@@ -22,7 +23,8 @@ public record ClusterSettings(
         Duration subscribeAckLimit,
         Duration handoverLimit,
         PeerSettings peers,
-        ReplicaPolicy replicas) {
+        ReplicaPolicy replicas,
+        boolean drainsOnStop) {
     /** The defaults of the plug-in's file. */
     public static final ClusterSettings DEFAULT = new ClusterSettings(
             Duration.ofSeconds(5),
@@ -31,5 +33,6 @@ public record ClusterSettings(
             Duration.ofSeconds(6),
             Duration.ofSeconds(10),
             PeerSettings.DEFAULT,
-            ReplicaPolicy.DEFAULT);
+            ReplicaPolicy.DEFAULT,
+            false);
 }

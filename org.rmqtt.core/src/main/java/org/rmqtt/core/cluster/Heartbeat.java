@@ -67,6 +67,13 @@ final class Heartbeat {
                 cluster.replica.submit(
                         new Command.NodeDown(dead, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);
             }
+            if (cluster.replicas().identity().isDamaged()
+                    && !cluster.hub.peers().isEmpty()) {
+                LOG.error(
+                        "The session storage is damaged; this node hands its sessions to their other replicas and joins again");
+                cluster.replica.submit(
+                        new Command.NodeDown(member, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);
+            }
             if (cluster.liveness.isDeafLeader(log.status(), timeout)) {
                 LOG.warn("this node leads but hears no majority of the nodes: another one is to lead");
                 log.stepDown();
@@ -109,11 +116,14 @@ final class Heartbeat {
 
     private HeartbeatProto.Builder heartbeat() {
         long[] position = cluster.replica.position();
-        return HeartbeatProto.newBuilder()
+        HeartbeatProto.Builder heartbeat = HeartbeatProto.newBuilder();
+        cluster.witnesses.describe(heartbeat);
+        return heartbeat
                 .setDigestIndex(position[0])
                 .setDigest(position[1])
                 .setRetainedDigest(cluster.parts.retained().digest())
-                .setRetainedSettled(cluster.retainedSync.settle());
+                .setRetainedSettled(cluster.retainedSync.settle())
+                .setRetainedSuspect(cluster.retainedSync.isSuspect());
     }
 
     private void watchQuorum(CommandLog log, long timeout) {

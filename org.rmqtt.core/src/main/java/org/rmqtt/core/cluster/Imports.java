@@ -2,10 +2,12 @@ package org.rmqtt.core.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.state.Obligation;
 
 /** What a node owns in one log, said so that it can go into another. */
@@ -14,6 +16,13 @@ final class Imports {
 
     /** One session, not yet said for any log. */
     record Session(ClientRecord client, Obligation pendingWill, List<Command.Filter> filters, boolean online) {
+        /** Whether nobody stores the QoS 1 and 2 messages for this client while its node is down. */
+        boolean missesMessages() {
+            return client.inbox() == null
+                    && !InnerIds.isReserved(client.clientId())
+                    && filters.stream().anyMatch(filter -> filter.options().qos() != QoS.AT_MOST_ONCE);
+        }
+
         /** For a standalone log. */
         Command.Import command(NodeRef origin, long nowMillis) {
             return command(origin, client.connectionId(), false, nowMillis);

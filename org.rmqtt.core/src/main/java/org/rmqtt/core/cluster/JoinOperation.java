@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * One attempt to join the cluster, from a standalone log or after being declared down. If it fails, nothing has changed.
  *
  * <ol>
- *   <li>{@code NodeUp} gives the node a new incarnation. A new or upgraded cluster is raised to the current state level.
+ *   <li>The {@link Witnesses} are consulted. {@code NodeUp} gives the node a new incarnation. A new or upgraded cluster is raised to the current state level.
  *   <li>The standalone log is sealed, so that its sessions no longer change.
  *   <li>Each session is imported.
  *   <li>The cluster's state takes the place of the previous one, and commands flow again.
@@ -74,7 +74,10 @@ final class JoinOperation {
             cluster.replica.observe(new Departures(), null);
             return null;
         });
-        return ifSuccessful(ifSuccessful(register(), this::importSessions), this::install);
+        CompletableFuture<Boolean> registered = returning == null
+                ? cluster.witnesses.consult().thenComposeAsync(consulted -> register(), cluster.thread)
+                : register();
+        return ifSuccessful(ifSuccessful(registered, this::importSessions), this::install);
     }
 
     private CompletableFuture<Boolean> ifSuccessful(
@@ -112,7 +115,7 @@ final class JoinOperation {
     }
 
     private CompletableFuture<Boolean> nodeUp() {
-        Command command = cluster.nodeUp(instance, cluster.replicas().number());
+        Command command = cluster.nodeUp(instance, cluster.replicas().identity().announce());
         return operations.ask(cluster.replica, command, REPLY_MILLIS).thenApply(reply -> {
             self = reply instanceof CommandReply.Up up ? up.node() : null;
             if (self == null) {

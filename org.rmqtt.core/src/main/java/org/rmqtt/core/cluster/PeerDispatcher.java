@@ -28,6 +28,7 @@ record PeerDispatcher(
         RetainedSync retained,
         RetainedCopies retainedCopies,
         Liveness liveness,
+        Witnesses witnesses,
         StateReplica replica,
         Counters counters)
         implements PeerItems {
@@ -69,8 +70,9 @@ record PeerDispatcher(
 
     @Override
     public void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied) {
+        witnesses.onHeartbeat(fromNode, heartbeat);
         liveness.onHeartbeat(fromNode, heartbeat);
-        retained.compare(fromNode, heartbeat.getRetainedDigest(), heartbeat.getRetainedSettled());
+        retained.onHeartbeat(fromNode, heartbeat);
         if (replica.contradicts(heartbeat.getDigestIndex(), heartbeat.getDigest())) {
             counters.add(Counter.STATE_MISMATCH);
             LOG.error(

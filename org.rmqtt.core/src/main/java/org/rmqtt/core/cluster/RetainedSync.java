@@ -11,6 +11,7 @@ import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
+import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
 import org.slf4j.Logger;
@@ -43,6 +44,11 @@ final class RetainedSync {
     private final OutageClock outage = new OutageClock(RetainedMessages.REMEMBERED_MILLIS);
     private final Map<Long, Comparison> comparisons = new HashMap<>();
     private boolean settled;
+
+    /** Whether this node's store must not decide what the cluster retains. */
+    private boolean isSuspect;
+
+    private boolean hasJoined;
     private long joinedNanos;
     private long grownNanos;
     private int most;
@@ -51,6 +57,7 @@ final class RetainedSync {
     private static final class Comparison {
         final boolean wasSettled;
         boolean isSettled;
+        boolean isSuspect;
         boolean equal;
         int differences;
         boolean sending;
@@ -72,7 +79,7 @@ final class RetainedSync {
     }
 
     /** This node has a place in the cluster. What others may have removed so long ago that nobody knows is discarded. */
-    void joined() {
+    void joined(boolean isStoreSuspect) {
         long since = outage.ended(hub.env().currentTimeMillis());
         if (since != 0 && !hub.peers().isEmpty()) {
             LOG.warn(
@@ -81,6 +88,11 @@ final class RetainedSync {
                     retained.discardBefore(since));
         }
         synchronized (this) {
+            if (isStoreSuspect && !hasJoined) {
+                isSuspect = true;
+                retained.doubtStore();
+            }
+            hasJoined = true;
             comparisons.clear();
             settled = false;
             whole = false;
@@ -99,7 +111,7 @@ final class RetainedSync {
     synchronized boolean settle() {
         List<Comparison> others =
                 hub.peers().stream().map(peer -> comparisons.get(peer.id())).toList();
-        if (others.stream().anyMatch(other -> other != null && other.wasSettled && other.equal)) {
+        if (others.stream().anyMatch(other -> other != null && knowsBetter(other) && other.equal)) {
             int discarded = retained.discardDoubtful();
             if (discarded > 0) {
                 LOG.warn(
@@ -108,11 +120,26 @@ final class RetainedSync {
             }
             settled = true;
         } else if (nanos.getAsLong() - joinedNanos > SETTLE_NANOS
-                && others.stream().noneMatch(other -> other == null || other.wasSettled)) {
+                && others.stream().noneMatch(other -> other == null || knowsBetter(other))) {
             retained.trustStore();
             settled = true;
         }
+        isSuspect &= !settled;
         return settled;
+    }
+
+    private boolean knowsBetter(Comparison other) {
+        return other.wasSettled || isSuspect && !other.isSuspect;
+    }
+
+    synchronized boolean isSuspect() {
+        return isSuspect;
+    }
+
+    /** Another node has sent a heartbeat. */
+    synchronized void onHeartbeat(long node, HeartbeatProto heartbeat) {
+        compare(node, heartbeat.getRetainedDigest(), heartbeat.getRetainedSettled());
+        comparisons.get(node).isSuspect = heartbeat.getRetainedSuspect();
     }
 
     /**
@@ -157,7 +184,7 @@ final class RetainedSync {
      */
     synchronized boolean isWhole() {
         if (!whole) {
-            whole = isLevel() || isLate();
+            whole = !isSuspect && isLevel() || isLate();
         }
         return whole;
     }

@@ -63,10 +63,20 @@ public final class Views {
 
     /** The cluster; the trouble is what the log does not say itself. */
     static ClusterView cluster(
-            BrokerState state, long ownNode, boolean member, CommandLog log, String trouble, long oneCopySeconds) {
+            BrokerState state,
+            long ownNode,
+            boolean member,
+            CommandLog log,
+            String trouble,
+            long oneCopySeconds,
+            boolean hasLeft) {
         LogStatus status = log == null
                 ? new LogStatus("", trouble.isEmpty() ? "none" : "down", "", 0, 0, -1, List.of(), Map.of(), Map.of())
                 : log.status();
+        Map<String, Long> figures = figures(status, ReplicaMetrics.of(state), oneCopySeconds);
+        if (hasLeft) {
+            figures.put("left_cluster", 1L);
+        }
         return new ClusterView(
                 ownNode,
                 member,
@@ -78,7 +88,7 @@ public final class Views {
                 state.appliedIndex(),
                 state.digest(),
                 state.level(),
-                figures(status, ReplicaMetrics.of(state), oneCopySeconds));
+                figures);
     }
 
     private static Map<String, Long> figures(LogStatus status, ReplicaMetrics copies, long oneCopySeconds) {

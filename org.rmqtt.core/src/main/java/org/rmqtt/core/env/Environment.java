@@ -16,6 +16,11 @@ public interface Environment {
     /** The wall clock. */
     long currentTimeMillis();
 
+    /** How far {@link #currentTimeMillis} is ahead of the machine's clock, which plug-ins and transports read. */
+    default long clockCorrectionMillis() {
+        return 0;
+    }
+
     /** A random number; not for secrets. */
     long randomLong();
 

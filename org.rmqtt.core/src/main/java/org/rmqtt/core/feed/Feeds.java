@@ -37,6 +37,9 @@ public final class Feeds {
     private static final long LOOK_MILLIS = 250;
     private static final long PATIENCE_SECONDS = 5;
 
+    /** Within this time an ingress bridge has noticed that the node is leaving, and has stopped. */
+    private static final long NOTICE_MILLIS = 600;
+
     private final long self;
     private final List<SessionLoop> loops;
     private final SessionLoop loop;
@@ -81,6 +84,9 @@ public final class Feeds {
         CompletableFuture<Void> apart = new CompletableFuture<>();
         leaving = apart;
         try {
+            if (made.get() > 0) {
+                this.cluster.hub().env().await(new CompletableFuture<>(), NOTICE_MILLIS);
+            }
             if (begun.isDone() && !open.isEmpty()) {
                 poke();
                 await(apart, "the node leaves its cluster");

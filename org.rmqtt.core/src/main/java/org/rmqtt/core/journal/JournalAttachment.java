@@ -2,6 +2,7 @@ package org.rmqtt.core.journal;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.List;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 
@@ -15,6 +16,8 @@ public final class JournalAttachment implements Journal {
 
     /** The sorted numbers that recovery found; only set while the journal is rewritten from memory. */
     private volatile long[] recovered;
+
+    private volatile boolean hasChanged;
 
     /** A new identity for the journal. */
     public JournalAttachment(Journal journal) {
@@ -43,6 +46,33 @@ public final class JournalAttachment implements Journal {
         return numbers != null && Arrays.binarySearch(numbers, number) < 0;
     }
 
+    private void changed() {
+        if (!hasChanged) {
+            hasChanged = true;
+        }
+    }
+
+    /** Whether anything was appended or dropped since the last call. */
+    public boolean takeChanged() {
+        boolean result = hasChanged;
+        if (result) {
+            hasChanged = false;
+        }
+        return result;
+    }
+
+    /** Replaces records by a new one, which does not count as a change. */
+    public long replaceQuietly(List<Long> old, JournalRecord record) {
+        long number = journal.append(record);
+        old.forEach(journal::drop);
+        return number;
+    }
+
+    @Override
+    public long losses() {
+        return journal.losses();
+    }
+
     @Override
     public void recover(Visitor visitor) throws IOException {
         journal.recover(visitor);
@@ -50,11 +80,13 @@ public final class JournalAttachment implements Journal {
 
     @Override
     public long append(JournalRecord record) {
+        changed();
         return journal.append(record);
     }
 
     @Override
     public void drop(long number) {
+        changed();
         journal.drop(number);
     }
 

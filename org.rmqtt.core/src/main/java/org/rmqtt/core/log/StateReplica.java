@@ -328,6 +328,11 @@ public final class StateReplica implements StateMachine, StateLog {
     }
 
     @Override
+    public long currentTimeMillis() {
+        return env.currentTimeMillis();
+    }
+
+    @Override
     public int lowestLevel() {
         return BrokerState.KEEPS_INBOXES;
     }

@@ -83,6 +83,8 @@ public enum Counter {
     PEER_BAD_ITEM("peers.bad.items"),
     SESSION_HANDED_OVER("session.handed.over"),
     SESSION_ARRIVED("session.arrived"),
+    SESSION_LOST("session.lost"),
+    SESSION_SALVAGED("session.salvaged"),
     HANDOVER_TIMEOUT("session.handover.timeout"),
     SUBSCRIBE_ACK_TIMEOUT("client.subscribe.ack.timeout"),
     REPEATS_FORGOTTEN("cluster.repeats.forgotten"),

@@ -72,11 +72,12 @@ public final class PersistentInboxes implements PersistentPart {
 
     @Override
     public boolean take(long number, KeptProto record) {
-        return replicas.take(record) || scan.take(number, record);
+        return replicas.identity().take(number, record) || scan.take(number, record);
     }
 
     @Override
     public void restore(JournalAttachment journal) {
+        replicas.identity().restore(journal);
         node.comesBack(journal);
         Map<Long, Session> sessions = new HashMap<>();
         registry.all()
@@ -140,7 +141,7 @@ public final class PersistentInboxes implements PersistentPart {
                         })),
                 () -> true);
         replicas.attach();
-        replicas.persistNumber(journal);
+        replicas.identity().attach(journal);
     }
 
     /** The node has joined or left a cluster, or has a new journal. Does not block. */
@@ -153,6 +154,7 @@ public final class PersistentInboxes implements PersistentPart {
     /** What the sessions hold at this moment is written before this returns. */
     @Override
     public void end() {
+        replicas.identity().detach(node.isReplicated());
         if (!Shelves.bringBack(env, registry.all())) {
             LOG.warn(
                     "some messages are only in the storage that goes, since there is no memory for them: their clients get them,"

@@ -14,7 +14,6 @@ import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Portion;
-import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,9 +26,7 @@ public final class ReplicaJournal {
     private final ReplicaStore store;
     private final LongSupplier room;
     private final Runnable requestResend;
-    private long number;
-    private boolean isNumberPersisted;
-    private boolean isNumberAnnounced;
+    private final StorageIdentity identity;
 
     /**
      * For an empty store.
@@ -42,22 +39,12 @@ public final class ReplicaJournal {
         this.store = store;
         this.room = room;
         this.requestResend = requestResend;
-        this.number = env.randomLong() | 1;
+        this.identity = new StorageIdentity(env);
     }
 
-    /** Identifies this node's storage, or without a journal its process. Another number tells the cluster that all replicas are lost. */
-    public synchronized long number() {
-        isNumberAnnounced = true;
-        return number;
-    }
-
-    /** Takes a record of an earlier process; false if it is not the number of the storage. */
-    public synchronized boolean take(KeptProto record) {
-        if (record.getStore() != 0 && !isNumberAnnounced) {
-            number = record.getStore();
-            isNumberPersisted = true;
-        }
-        return record.getStore() != 0;
+    /** Says whether the replicas can be trusted. */
+    public StorageIdentity identity() {
+        return identity;
     }
 
     /** Adds a replica of an earlier process. */
@@ -75,8 +62,8 @@ public final class ReplicaJournal {
     }
 
     /** See {@link RecordSet#stay}. */
-    public synchronized void stay(JournalAttachment journal, LongConsumer survivors) {
-        isNumberPersisted = false;
+    public void stay(JournalAttachment journal, LongConsumer survivors) {
+        identity.forgetRecords();
         store.relocateAll(records -> records.stay(journal, survivors));
     }
 
@@ -96,19 +83,9 @@ public final class ReplicaJournal {
         }
     }
 
-    /** The journal has all inboxes of this node, and may carry the number of the storage from now on. */
-    public synchronized void persistNumber(Journal journal) {
-        if (!isNumberPersisted) {
-            isNumberPersisted = true;
-            journal.append(KeptProto.newBuilder().setStore(number).build()::toByteArray);
-        }
-    }
-
     /** The journal is about to go. Blocks until as many replicas are in memory as fit; the others return with the journal. */
     public void leave(Journal journal, boolean areNeeded) {
-        synchronized (this) {
-            isNumberPersisted = false;
-        }
+
         long left = areNeeded ? room.getAsLong() / 2 : 0;
         for (Replica replica : store.held()) {
             if (left > 0) {

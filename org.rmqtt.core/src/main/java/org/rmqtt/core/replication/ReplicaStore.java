@@ -352,7 +352,7 @@ public final class ReplicaStore {
 
     // ---- this node comes into the cluster
 
-    /** This node follows the shared state from now on: what it is not named for goes. */
+    /** This node follows the shared state from now on. A replica that two others have replaced is dropped; any other may be the last resort. */
     public void follow(Collection<ClientRecord> all, NodeRef own) {
         long ownNode = own.id();
         Map<Long, ClientRecord> known = new HashMap<>();
@@ -361,8 +361,7 @@ public final class ReplicaStore {
                 .forEach(client -> known.put(client.inbox().id(), client));
         for (long inbox : List.copyOf(places.keySet())) {
             ClientRecord client = known.get(inbox);
-            if (client == null
-                    || !client.inbox().copies().contains(ownNode) && !isBeingFilled(client.inbox(), ownNode)) {
+            if (client == null || client.inbox().isDroppedBy(ownNode)) {
                 forget(inbox);
             }
         }
@@ -370,15 +369,5 @@ public final class ReplicaStore {
         known.values().stream()
                 .filter(client -> client.inbox().id() > own.incarnation())
                 .forEach(client -> begin(client, ownNode));
-    }
-
-    /** Whether the present primary has sent something already: it is about to name this node. */
-    private boolean isBeingFilled(InboxPlace now, long ownNode) {
-        boolean[] is = new boolean[1];
-        places.computeIfPresent(now.id(), (id, place) -> {
-            is[0] = Stream.of(place.held, place.incoming).anyMatch(each -> each != null && each.term == now.term());
-            return place;
-        });
-        return is[0] && !now.isDroppedBy(ownNode);
     }
 }

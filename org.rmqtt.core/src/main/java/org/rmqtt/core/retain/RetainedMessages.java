@@ -23,6 +23,9 @@ public final class RetainedMessages {
 
     private final Environment env;
     private final MemoryBudget budget;
+
+    private final long startMillis;
+
     private final RetainedTree trie;
     /** Messages of other nodes that are one too many here, without their payloads. */
     private final Map<String, Message> withheld = new HashMap<>();
@@ -49,6 +52,7 @@ public final class RetainedMessages {
     public RetainedMessages(Environment env, MemoryBudget budget) {
         this.env = env;
         this.budget = budget;
+        this.startMillis = env.currentTimeMillis();
         this.trie = new RetainedTree(budget);
     }
 
@@ -245,6 +249,16 @@ public final class RetainedMessages {
     /** Sets who gets the topic of each change that this node makes; under the lock of this. */
     public void whenChanged(Consumer<String> listener) {
         onChange = listener;
+    }
+
+    /** The store may be outdated: what it brought counts only if other nodes have it too. Right after {@link #replicate}. */
+    public synchronized void doubtStore() {
+        trie.forEach(message -> {
+            if (message.createdMillis() < startMillis) {
+                doubtful.add(message.topic());
+                versions.forget(message.topic());
+            }
+        });
     }
 
     /** Nobody knows better: what a store brought counts like everything else, and other nodes are told of it. */

@@ -10,6 +10,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
@@ -203,9 +204,12 @@ public final class Outbound {
                 || tokens.take(session.loop(), session.context().env().nanoTime(), this::drain);
     }
 
-    /** A message with the topic that the client is to see. */
+    /** A message with the topic and the remaining lifetime that the client is to see. */
     Message shown(Message message) {
-        return feed == null ? session.shown(message) : message;
+        Message seen = feed == null ? session.shown(message) : message;
+        return feed != null || seen.properties().hasExpiry()
+                ? MessageTime.toMachine(seen, session.context().env())
+                : seen;
     }
 
     /** Sends a message; false if it is too large for the client, or withheld. */

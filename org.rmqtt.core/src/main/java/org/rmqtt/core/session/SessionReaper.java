@@ -31,6 +31,11 @@ public final class SessionReaper implements StateObserver {
         }
     }
 
+    /** Disconnects a subscriber that has missed acknowledged messages, since MQTT has no other way to tell it. */
+    public void missedMessages(ClientRecord client) {
+        end(client, ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR, "messages were missed while the node was declared down");
+    }
+
     /** Ends a session unless a later claim has got it meanwhile. */
     private void end(ClientRecord client, ReasonCode reason, String why) {
         Session session = registry.get(client.clientId());

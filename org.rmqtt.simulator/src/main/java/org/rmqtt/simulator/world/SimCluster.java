@@ -9,6 +9,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.peer.PeerSettings;
@@ -19,6 +20,9 @@ import org.slf4j.event.Level;
 
 /** Real brokers on one thread, with everything around them simulated. */
 public final class SimCluster {
+    private static final Pattern DAMAGE =
+            Pattern.compile("^simulated/.*(damaged|truncated|lacks a segment|lost its header)|storage is damaged");
+
     private final Scheduler scheduler;
     private final Settings settings;
     private final SimNetwork network;
@@ -27,6 +31,8 @@ public final class SimCluster {
     private final Map<String, Integer> reached = new TreeMap<>();
     private Consumer<String> narrator;
     private long connections;
+    private boolean expectsDamage;
+    private boolean expectsLoss;
 
     /**
      * How the nodes are configured.
@@ -59,7 +65,8 @@ public final class SimCluster {
                     usual.subscribeAckLimit(),
                     usual.handoverLimit(),
                     new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()),
-                    new ReplicaPolicy(replicas, usual.replicas().minReplicas()));
+                    new ReplicaPolicy(replicas, usual.replicas().minReplicas()),
+                    usual.drainsOnStop());
         }
     }
 
@@ -84,10 +91,23 @@ public final class SimCluster {
         boolean isEnvironment = template.contains("tried again every second")
                 || template.contains("kept last is lost")
                 || template.contains("cannot be tidied up")
-                || template.contains("gracefully timed out");
-        if (level == Level.ERROR && (cause != null || !isEnvironment)) {
+                || template.contains("gracefully timed out")
+                || expectsLoss && template.startsWith("Session {}");
+        boolean isDamage = template.contains("not trusted as a replica")
+                || level == Level.ERROR && DAMAGE.matcher(text.get()).find();
+        if (isDamage ? !expectsDamage : level == Level.ERROR && (cause != null || !isEnvironment)) {
             scheduler.fail(new AssertionError(scheduler.currentThread() + " logged an error: " + text.get(), cause));
         }
+    }
+
+    /** From now on a node may report that its storage is damaged or outdated; before, that is a false alarm. */
+    public void expectDamage() {
+        expectsDamage = true;
+    }
+
+    /** From now on a node may report that a session has lost all its replicas. */
+    public void expectLoss() {
+        expectsLoss = true;
     }
 
     /** Sends a line for each fault, log line, command and packet to a reader. */

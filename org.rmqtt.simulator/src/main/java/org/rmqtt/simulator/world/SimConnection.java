@@ -35,7 +35,7 @@ final class SimConnection implements Connection {
                     ConnectionPolicy.DEFAULT.keepAlive(),
                     new ConnectionPolicy.Delivery(16, 20_000, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
                     ConnectionPolicy.DEFAULT.limits(),
-                    new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ZERO)));
+                    new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5))));
 
     private final SimClient client;
     private final SimProcess process;

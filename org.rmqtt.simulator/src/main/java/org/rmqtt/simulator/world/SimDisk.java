@@ -32,6 +32,7 @@ public final class SimDisk {
     private final int syncMicros;
     private int slowMillis;
     private boolean isFull;
+    private long syncingUntil;
     private Consumer<byte[]> onDurable = bytes -> {};
 
     /** A write, or a truncation if there are no bytes. */
@@ -39,6 +40,9 @@ public final class SimDisk {
         final int position;
         final byte[] bytes;
         long durableAt = Long.MAX_VALUE;
+
+        /** A thread runs ahead of the clock while it waits for an fsync; what it writes then has not happened before this time. */
+        long issuedAt;
 
         Change(int position, byte[] bytes) {
             this.position = position;
@@ -81,6 +85,11 @@ public final class SimDisk {
         isFull = full;
     }
 
+    /** Whether it is neither slow nor full. */
+    public boolean isHealthy() {
+        return slowMillis == 0 && !isFull;
+    }
+
     /** Sets who sees the bytes of each write when they have become durable. */
     public void onDurable(Consumer<byte[]> listener) {
         onDurable = listener;
@@ -96,6 +105,57 @@ public final class SimDisk {
         files.clear();
     }
 
+    /** How a disk that is not in use goes bad. */
+    public enum Rot {
+        /** A bit of a segment is flipped. */
+        FLIP,
+        /** A segment loses its end. */
+        TRUNCATE,
+        /** A segment is removed. */
+        REMOVE
+    }
+
+    /** Damages a segment, after everything has been written back. */
+    public void rot(Rot how) {
+        restore(snapshot());
+        List<String> segments = files.keySet().stream()
+                .filter(name -> name.endsWith(".segment"))
+                .toList();
+        if (segments.isEmpty()) {
+            return;
+        }
+        String name = dice.pick(segments);
+        SimFile file = files.get(name);
+        // from the end, where the records are that still matter
+        int position =
+                file.cached.size - 1 - dice.below(Math.min(file.cached.size, dice.pick(List.of(500, 5000, 500_000))));
+        switch (how) {
+            case FLIP -> file.change(new Change(position, new byte[] {(byte) (file.cached.array[position] ^ 4)}));
+            case TRUNCATE -> file.truncate(position);
+            case REMOVE -> files.remove(name);
+        }
+        restore(snapshot());
+    }
+
+    /** A copy of all files as they are now. */
+    public Map<String, byte[]> snapshot() {
+        Map<String, byte[]> copy = new TreeMap<>();
+        files.forEach((name, file) -> copy.put(name, Arrays.copyOf(file.cached.array, file.cached.size)));
+        return copy;
+    }
+
+    /** Replaces all files by a {@link #snapshot}. */
+    public void restore(Map<String, byte[]> snapshot) {
+        files.clear();
+        snapshot.forEach((name, bytes) -> {
+            SimFile file = new SimFile();
+            file.cached.apply(new Change(0, bytes));
+            file.durable.apply(new Change(0, bytes));
+            onDurable.accept(bytes);
+            files.put(name, file);
+        });
+    }
+
     /** How many bytes all files have. */
     public long size() {
         return files.values().stream().mapToLong(SimFile::size).sum();
@@ -105,6 +165,7 @@ public final class SimDisk {
     public void losePower() {
         for (SimFile file : files.values()) {
             file.settle(scheduler.now());
+            file.unsynced.removeIf(change -> change.issuedAt > scheduler.now());
             for (Change change : file.unsynced) {
                 if (dice.oneIn(3)) {
                     file.durable.apply(change);
@@ -164,6 +225,7 @@ public final class SimDisk {
         }
 
         private void change(Change change) {
+            change.issuedAt = syncingUntil;
             cached.apply(change);
             unsynced.add(change);
         }
@@ -199,6 +261,7 @@ public final class SimDisk {
             long nanos =
                     1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
             long done = scheduler.block(nanos);
+            syncingUntil = Math.max(syncingUntil, done);
             unsynced.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
             if (done < 0) {
                 // this thread has seen the writes whose fsync is still running, and builds on them

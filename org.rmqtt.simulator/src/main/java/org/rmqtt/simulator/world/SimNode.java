@@ -243,11 +243,11 @@ public final class SimNode {
         });
     }
 
-    /** The cluster plug-in is stopped for so long: the node goes on alone with its connected clients. */
-    public void stopPlugin(long millis) {
+    /** The cluster plug-in is stopped for so long. Unless the node drains, it goes on alone with its connected clients. */
+    public void stopPlugin(long millis, boolean drains) {
         change(current -> {
             if (current.server != null) {
-                current.broker.cluster().unsetLog(current.server, false);
+                current.broker.cluster().unsetLog(current.server, drains);
                 current.stopPlugin();
                 current.process.await(new CompletableFuture<>(), millis);
                 current.broker.cluster().stateMachine().reset();

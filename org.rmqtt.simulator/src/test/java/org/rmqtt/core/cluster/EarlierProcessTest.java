@@ -82,9 +82,9 @@ class EarlierProcessTest {
     void itsStoreHasTheNumberThatItHad() {
         nodes.restart(1, fresh -> fresh.use(journal));
         nodes.hop();
-        long number = nodes.node(1).cluster.replicas().number();
+        long number = nodes.node(1).cluster.replicas().identity().announce();
         TestNode after = start(1, crash(nodes.node(1)));
-        assertThat(after.cluster.replicas().number()).isEqualTo(number);
+        assertThat(after.cluster.replicas().identity().announce()).isEqualTo(number);
     }
 
     @Test

@@ -93,7 +93,8 @@ class JoiningNodeTest {
                 timeout,
                 timeout,
                 ClusterSettings.DEFAULT.peers(),
-                ClusterSettings.DEFAULT.replicas()));
+                ClusterSettings.DEFAULT.replicas(),
+                false));
         nodes.connect("moves", 2);
         nodes.kill(2);
         nodes.apply(nodes.claim("moves", 1));

@@ -26,7 +26,7 @@ class MemberReadinessTest {
         TestCluster nodes = new TestCluster(1);
         RetainedSync retained = nodes.node(1).cluster.retainedSync;
         nodes.until("the node has stopped asking", retained::wasWhole);
-        retained.joined();
+        retained.joined(false);
         assertThat(view(nodes.node(1)).logReason()).contains("retained messages are still being copied");
         assertThat(retained.isWhole()).isTrue();
         assertThat(view(nodes.node(1)).logReason()).isEmpty();

@@ -33,7 +33,7 @@ class RetainedSyncTest {
             throw new AssertionError(failure);
         });
         retained.replicate(1);
-        sync.joined();
+        sync.joined(false);
     }
 
     private static Message message(String topic) {
@@ -105,7 +105,7 @@ class RetainedSyncTest {
         sync.compare(2, retained.digest(), true);
         assertThat(sync.isWhole()).isTrue();
         assertThat(sync.wasWhole()).isTrue();
-        sync.joined();
+        sync.joined(false);
         assertThat(sync.wasWhole()).as("in a new life").isFalse();
     }
 

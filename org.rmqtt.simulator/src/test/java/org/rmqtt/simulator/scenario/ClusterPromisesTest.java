@@ -137,7 +137,9 @@ class ClusterPromisesTest extends ClusterScenario {
         // whichever of the two leads must not declare the other one down
         cluster.log().setHeld(1, true);
         cluster.log().setHeld(2, true);
+        // nor may there be a detour
         cluster.network().cut(1, 2);
+        Runnable healDetour = cluster.network().cutLanes(1, 3);
 
         publisher.publish("t", "persisted", QoS.AT_LEAST_ONCE);
         other.publish("c", "not persisted", QoS.AT_LEAST_ONCE);
@@ -146,6 +148,7 @@ class ClusterPromisesTest extends ClusterScenario {
         assertThat(publisher.acknowledged()).isEmpty();
 
         cluster.network().heal(1, 2);
+        healDetour.run();
         expect(subscriber, "persisted");
         until("it is acknowledged", publisher::isQuiet);
     }

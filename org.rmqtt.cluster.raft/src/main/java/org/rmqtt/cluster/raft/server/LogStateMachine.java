@@ -124,7 +124,8 @@ final class LogStateMachine extends BaseStateMachine {
     /** The leader takes an entry into the log and says when, so that all nodes know its clock alike. */
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
-        ByteString stamp = UnsafeByteOperations.unsafeWrap(Batch.stamp(System.currentTimeMillis()));
+        ByteString stamp =
+                UnsafeByteOperations.unsafeWrap(Batch.stamp(replica.machine().currentTimeMillis()));
         TransactionContext transaction = TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)

@@ -3,6 +3,7 @@ package org.rmqtt.core.cluster.failover;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.peer.PeerHub;
@@ -47,6 +48,12 @@ final class ContentLink {
     /** The other nodes that answer. */
     List<Long> heard() {
         return hub.peers().stream().map(NodeRef::id).filter(hub::hears).toList();
+    }
+
+    /** All nodes that are up, this one included. */
+    List<Long> nodesUp() {
+        return Stream.concat(Stream.of(ownNode), hub.peers().stream().map(NodeRef::id))
+                .toList();
     }
 
     /** Asks a node for what a session holds; one without a copy asks on. */
@@ -98,7 +105,7 @@ final class ContentLink {
         if (place == null || place.term() != question.getTerm()) {
             return;
         }
-        if (place.copies().contains(ownNode)) {
+        if (place.copies().contains(ownNode) || place.copies().isEmpty()) {
             store.snapshot(question.getInbox(), parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
         } else if (question.getReceiver() == fromNode) {
             place.copies().stream().filter(hub::hears).findFirst().ifPresent(copy -> send(loop, copy, question));

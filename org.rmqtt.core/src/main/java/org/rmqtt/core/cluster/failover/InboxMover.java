@@ -78,6 +78,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     private final Map<Long, InboxRecovery> loading = new ConcurrentHashMap<>();
     private final RecoveryQueue line = new RecoveryQueue();
     private final ContentLink link;
+    final SessionLosses losses;
 
     private final List<Runnable> afterwards = new ArrayList<>();
     private boolean hasPlaced;
@@ -106,7 +107,9 @@ public final class InboxMover implements StateObserver, Inboxes {
             NodeDelivery nodeDelivery,
             PeerHub hub,
             LogSwitch log,
+            SessionLosses losses,
             ScheduledExecutorService thread) {
+        this.losses = losses;
         this.ownNode = ownNode;
         this.registry = registry;
         this.homes = homes;
@@ -134,6 +137,11 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     long ownNode() {
         return ownNode;
+    }
+
+    /** Ends a session whose content no node has. */
+    void endLost(Session session, Runnable done) {
+        losses.end(hub.own(), session.clientId(), session.epoch(), done);
     }
 
     ReplicaStore store() {
@@ -403,6 +411,13 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (client.inbox() != null) {
             store.removed(client);
             keeper.removed(client, why);
+            InboxRecovery lost = client.inbox().copies().isEmpty()
+                    ? loading.get(client.inbox().id())
+                    : null;
+            if (lost != null && why == Removal.TERMINATED) {
+                lost.session().loop().execute(() -> lost.session()
+                        .end(ReasonCode.UNSPECIFIED_ERROR, "all replicas of the session are lost"));
+            }
         }
         Session session = why == Removal.NODE_LEFT ? registry.get(client.clientId()) : null;
         if (session != null) {

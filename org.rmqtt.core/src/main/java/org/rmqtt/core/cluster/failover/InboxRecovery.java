@@ -43,6 +43,7 @@ final class InboxRecovery {
     private final Set<Long> missing = new HashSet<>();
     private boolean looks;
     private boolean isDone;
+    private boolean isEnding;
 
     /** Counts the questions: only the last one is followed by another when it is not answered. */
     private int questions;
@@ -108,8 +109,14 @@ final class InboxRecovery {
     private void ask(InboxPlace place, int question) {
         long own = mover.ownNode();
         long next = next(place, own);
-        if (missing.containsAll(place.copies())) {
-            // a session that has just begun, or whose nodes have all lost their disks
+        boolean hasNone = missing.containsAll(sources(place));
+        if (hasNone && place.copies().isEmpty()) {
+            if (!isEnding) {
+                isEnding = true;
+                mover.endLost(session, () -> session.loop().execute(() -> isEnding = false));
+            }
+        } else if (hasNone) {
+            // an inbox that has never had a record leaves nothing on a disk
             RecordSet empty = new RecordSet(mover.journal());
             InboxLoader loader = mover.newLoader();
             loader.finish(empty::get, null, () -> lead(empty, loader, own));
@@ -181,15 +188,21 @@ final class InboxRecovery {
         }
     }
 
+    /** The nodes whose records count. If no replica is left, a damaged or outdated one of any node is the last resort. */
+    private List<Long> sources(InboxPlace place) {
+        return place.copies().isEmpty() ? mover.link().nodesUp() : place.copies();
+    }
+
     private long next(InboxPlace place, long own) {
-        if (place.copies().contains(before) && isThere(before)) {
+        List<Long> sources = sources(place);
+        if (sources.contains(before) && isThere(before)) {
             return before;
         }
-        if (place.copies().contains(own) && !asked.contains(own) && !looks) {
+        if (sources.contains(own) && !asked.contains(own) && !looks) {
             return own;
         }
-        boolean hearsCopy = place.copies().stream().anyMatch(mover::hears);
-        Stream<Long> others = hearsCopy ? place.copies().stream() : mover.link().heard().stream();
+        boolean hearsSource = sources.stream().anyMatch(mover::hears);
+        Stream<Long> others = hearsSource ? sources.stream() : mover.link().heard().stream();
         return others.filter(this::isThere).findFirst().orElse(-1L);
     }
 
@@ -232,7 +245,7 @@ final class InboxRecovery {
         InboxPlace place = place();
         if (mayLead()
                 && place != null
-                && place.copies().contains(giver)
+                && sources(place).contains(giver)
                 && answer.records().isCurrent()) {
             answers.remove(question);
             lead(answer.records(), answer.loader(), giver);
@@ -247,6 +260,9 @@ final class InboxRecovery {
     private void lead(RecordSet records, InboxLoader loader, long giver) {
         InboxPlace latest = place();
         InboxPlace place = latest == null ? begun : latest;
+        if (place.copies().isEmpty()) {
+            mover.losses.salvaged(session.clientId(), giver);
+        }
         // first: a crash leaves either the replica that this node had, or all of the new one
         records.assign(Owner.ofInbox(inbox()));
         mover.store().forget(inbox());

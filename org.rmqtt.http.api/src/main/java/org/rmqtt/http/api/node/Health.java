@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -28,10 +29,16 @@ public final class Health {
     private final Supplier<List<ListenerInfo>> listeners;
     private final List<Readiness> plugins;
     private final Path dataDir;
+    private final BooleanSupplier isClusterListed;
 
-    /** Looks at lists that may change. */
+    /** Looks at lists that may change; {@code isClusterListed} says whether the node is configured to start the Raft plug-in. */
     public Health(
-            BrokerRuntime runtime, Supplier<List<ListenerInfo>> listeners, List<Readiness> plugins, Path dataDir) {
+            BrokerRuntime runtime,
+            Supplier<List<ListenerInfo>> listeners,
+            List<Readiness> plugins,
+            Path dataDir,
+            BooleanSupplier isClusterListed) {
+        this.isClusterListed = isClusterListed;
         this.runtime = runtime;
         this.listeners = listeners;
         this.plugins = plugins;
@@ -84,6 +91,9 @@ public final class Health {
         }
         if (!cluster.logReason().isEmpty()) {
             return List.of("cluster: " + cluster.logReason());
+        }
+        if (cluster.figures().containsKey("left_cluster") && isClusterListed.getAsBoolean()) {
+            return List.of("cluster: this node has left it, since rmqtt-cluster-raft was stopped");
         }
         return cluster.member() && cluster.leaderId() == 0 ? List.of("cluster: there is no leader") : List.of();
     }

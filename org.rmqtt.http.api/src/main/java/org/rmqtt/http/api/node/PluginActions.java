@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Dictionary;
@@ -237,5 +238,22 @@ public final class PluginActions {
         return number == Math.rint(number) && Math.abs(number) < MAX_WHOLE
                 ? (Object) primitive.getAsLong()
                 : (Object) number;
+    }
+
+    /** Whether the configuration says that a plug-in is to run. */
+    public boolean isListed(String plugin) {
+        try {
+            Dictionary<String, Object> section =
+                    configurations.getConfiguration("org.rmqtt.plugins", "?").getProperties();
+            return section != null
+                    && names(section, "default_startups").contains(plugin)
+                    && !names(section, "disabled_default_startups").contains(plugin);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static List<String> names(Dictionary<String, Object> section, String key) {
+        return section.get(key) instanceof String[] names ? List.of(names) : List.of();
     }
 }

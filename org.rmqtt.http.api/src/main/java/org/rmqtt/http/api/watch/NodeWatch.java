@@ -54,6 +54,12 @@ public record NodeWatch(
         listeners.forEach(listener -> listener.certificateEnd()
                 .flatMap(end -> certificate(listener.name(), end, Instant.now()))
                 .ifPresent(found::add));
+        if (cluster != null
+                && cluster.figures().containsKey("left_cluster")
+                && health.troubles("cluster", cluster).isEmpty()) {
+            found.add(new Finding(
+                    "cluster", "", "this node has left its cluster: its clients miss the messages of other nodes"));
+        }
         found.addAll(copies(runtime.gauges()));
         plugins.plugins().stream()
                 .filter(plugin -> plugin.state() == PluginView.State.FAILED)
@@ -108,6 +114,13 @@ public record NodeWatch(
         if (gauges.getOrDefault("cluster.copies.none", 0L) > 0) {
             found.add(new Finding(
                     "copies", "none", "sessions that wait for a node: " + gauges.get("cluster.copies.none")));
+        }
+        if (gauges.getOrDefault("cluster.copies.lost", 0L) > 0) {
+            found.add(new Finding(
+                    "copies",
+                    "lost",
+                    "sessions that have lost all intact replicas: " + gauges.get("cluster.copies.lost")
+                            + "; the log names them"));
         }
         return found;
     }

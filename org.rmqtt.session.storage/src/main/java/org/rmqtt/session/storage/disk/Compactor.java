@@ -31,12 +31,14 @@ final class Compactor {
     private final Folder folder;
     private final Segments segments;
     private final Counts counts;
+    private final SyncMark mark;
     private final SecureRandom random = new SecureRandom();
 
     /** Whether files were deleted that may still be on the disk. */
     private boolean hasCovered;
 
-    Compactor(Folder folder, Segments segments, Counts counts) {
+    Compactor(Folder folder, Segments segments, Counts counts, SyncMark mark) {
+        this.mark = mark;
         this.folder = folder;
         this.segments = segments;
         this.counts = counts;
@@ -122,9 +124,11 @@ final class Compactor {
 
     private void delete(Segment segment) throws IOException {
         forgetCovered();
+        mark.removing(1);
         folder.delete(segment.header.name());
         folder.force();
         segments.remove(segment);
+        mark.removed();
         segment.file.close();
     }
 
@@ -148,6 +152,7 @@ final class Compactor {
             header.write(file);
             copy(some, copy);
             file.force();
+            mark.removing(some.size() - 1);
             folder.rename(unfinished, header.name());
             folder.force();
         } catch (IOException | RuntimeException e) {
@@ -161,6 +166,7 @@ final class Compactor {
             throw e;
         }
         segments.replace(some, copy);
+        mark.removed();
         counts.compactedBytes.add(copy.length);
         hasCovered = true;
         for (Segment each : some) {
@@ -189,6 +195,7 @@ final class Compactor {
                     written += record.length;
                     last = number;
                 } else if (location != null) {
+                    mark.lose();
                     counts.damage(
                             "record " + number + " in " + folder.where(segment.header.name()) + " is damaged and lost");
                 }

@@ -336,6 +336,12 @@ public final class DiskJournal implements Journal, Closeable {
     }
 
     @Override
+    public long losses() {
+        SegmentStore open = store;
+        return open == null ? 0 : open.losses();
+    }
+
+    @Override
     public String trouble() {
         return failure.isEmpty() ? shortage : failure;
     }

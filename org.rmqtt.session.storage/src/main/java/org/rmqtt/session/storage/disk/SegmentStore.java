@@ -30,6 +30,10 @@ final class SegmentStore implements Closeable {
 
     private final Counts counts;
     private final Compactor compactor;
+    private final SyncMark mark;
+
+    /** Identifies the damage that opening has found inside segments. */
+    private long damage;
 
     /** The end of the last file may have something that does not count. */
     private boolean isSpoiled;
@@ -37,7 +41,8 @@ final class SegmentStore implements Closeable {
     SegmentStore(Folder folder, Counts counts) {
         this.folder = folder;
         this.counts = counts;
-        compactor = new Compactor(folder, segments, counts);
+        mark = new SyncMark(folder, segments);
+        compactor = new Compactor(folder, segments, counts, mark);
     }
 
     /**
@@ -45,6 +50,7 @@ final class SegmentStore implements Closeable {
      * above it.
      */
     long open() throws IOException {
+        long damagesBefore = counts.damages();
         List<String> names = new ArrayList<>(folder.names());
         if (names.contains(PARTIAL)) {
             throw new IOException(
@@ -86,7 +92,21 @@ final class SegmentStore implements Closeable {
         for (Segment segment : segments.all()) {
             last = Math.max(last, scan(segment, reader, segment == segments.last()));
         }
+        String missing = mark.verify(damage);
+        if (!missing.isEmpty() && counts.damages() == damagesBefore) {
+            counts.damage(missing);
+        }
         return last;
+    }
+
+    /** See {@link Journal#losses}. */
+    long losses() {
+        return mark.losses();
+    }
+
+    private void damaged(String name, long position, String what) {
+        damage = 31 * (31 * damage + name.hashCode()) + position | 1;
+        counts.damage(folder.where(name) + what);
     }
 
     /** Null if nothing in the file can be read. */
@@ -104,8 +124,10 @@ final class SegmentStore implements Closeable {
             folder.delete(name);
         } else {
             folder.rename(name, name + ".damaged");
-            counts.damage(folder.where(name) + " has lost its header: what it held is lost, and the file is kept as "
-                    + name + ".damaged");
+            damaged(
+                    name,
+                    0,
+                    " has lost its header: what it held is lost, and the file is kept as " + name + ".damaged");
         }
         return null;
     }
@@ -157,8 +179,10 @@ final class SegmentStore implements Closeable {
 
         @Override
         public void damage(long from, long to) {
-            counts.damage(folder.where(segment.header.name()) + " is damaged from byte " + from + " to " + to
-                    + ": the records there are lost");
+            damaged(
+                    segment.header.name(),
+                    from,
+                    " is damaged from byte " + from + " to " + to + ": the records there are lost");
         }
     }
 
@@ -182,7 +206,11 @@ final class SegmentStore implements Closeable {
         while (true) {
             RecordReader.Location location = segments.locate(number);
             try {
-                return location == null ? null : reader.read(location);
+                byte[] record = location == null ? null : reader.read(location);
+                if (record == null && location != null) {
+                    mark.lose();
+                }
+                return record;
             } catch (ClosedChannelException e) {
                 if (segments.locate(number) == null || segments.locate(number).segment() == location.segment()) {
                     throw e;
@@ -199,6 +227,7 @@ final class SegmentStore implements Closeable {
      */
     void write(Group group, long segmentBytes) throws IOException {
         Segment segment = segmentFor(group, segmentBytes);
+        mark.beforeWrite();
         isSpoiled = true;
         writer.begin(segment.file, segment.header, segment.length);
         for (int i = 0; i < group.end(); i++) {
@@ -219,6 +248,7 @@ final class SegmentStore implements Closeable {
         counts.records.add(group.count());
         counts.bytes.add(end - segment.length);
         segments.written(segment, writer.entries(), end, group.drops());
+        mark.advance();
     }
 
     private static byte[] bytes(long number, JournalRecord record) {
@@ -302,6 +332,9 @@ final class SegmentStore implements Closeable {
             throw new IOException(
                     target.where("") + " has a journal already; name a folder that is empty or not there");
         }
+        if (target.names().contains(SyncMark.NAME)) {
+            target.delete(SyncMark.NAME);
+        }
         target.create(PARTIAL).close();
         target.force();
     }
@@ -309,7 +342,7 @@ final class SegmentStore implements Closeable {
     /** Removes what there is of a journal that was not filled. */
     static void giveUpFilling(Folder target) throws IOException {
         for (String name : target.names()) {
-            if (Header.isName(name)) {
+            if (Header.isName(name) || name.equals(SyncMark.NAME)) {
                 target.delete(name);
             }
         }
@@ -333,6 +366,7 @@ final class SegmentStore implements Closeable {
         for (Segment segment : segments.all()) {
             segment.file.close();
         }
+        mark.close();
         folder.close();
     }
 }

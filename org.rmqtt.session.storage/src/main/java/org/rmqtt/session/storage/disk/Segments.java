@@ -142,6 +142,14 @@ final class Segments {
      */
     record Use(Segment segment, long bytes, long liveBytes, boolean isDead, boolean hasDropped) {}
 
+    /** Where the synced entries end; there must be a segment. */
+    synchronized End end() {
+        return new End(last().header.id(), last().length, segments.size());
+    }
+
+    /** The last segment, its length, and how many there are. */
+    record End(long id, long length, int count) {}
+
     /** What the files take on the disk. */
     synchronized long bytes() {
         return segments.stream().mapToLong(segment -> segment.length).sum();

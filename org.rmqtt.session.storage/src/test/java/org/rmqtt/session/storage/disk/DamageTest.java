@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +20,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that were cut, damaged or emptied: what is not damaged is found. */
 class DamageTest {
@@ -119,6 +123,74 @@ class DamageTest {
         assertThat(folder.resolve(SEGMENT + ".damaged")).isEmptyFile();
     }
 
+    /** Opens and closes the journal; gives its losses, and how much damage it has reported. */
+    private List<Long> losses() throws IOException {
+        try (DiskJournal journal = journal()) {
+            journal.recover((number, record) -> {});
+            journal.append(() -> new byte[1]);
+            return List.of(journal.losses(), journal.counters().get("storage.damaged"));
+        }
+    }
+
+    @Test
+    void aSegmentThatHasLostSyncedGroupsIsOneLoss() throws IOException {
+        Files.write(file, write(3, 2).get(1));
+
+        assertThat(losses()).containsExactly(1L, 1L);
+        assertThat(losses()).containsExactly(1L, 0L);
+    }
+
+    @Test
+    void aTornEndBehindTheSyncMarkIsNoLoss() throws IOException {
+        write(3, 2);
+        Files.write(file, new byte[] {1, 2, 3}, StandardOpenOption.APPEND);
+
+        assertThat(losses()).containsExactly(0L, 0L);
+    }
+
+    @Test
+    void aFlippedBitIsOneLossHoweverOftenItIsFound() throws IOException {
+        int position = write(3, 2).get(0).length + 20;
+        byte[] whole = Files.readAllBytes(file);
+        whole[position] ^= 1;
+        Files.write(file, whole);
+
+        assertThat(losses()).containsExactly(1L, 1L);
+        assertThat(losses()).containsExactly(1L, 1L);
+    }
+
+    @Test
+    void aRecordThatIsDamagedWhileTheJournalIsOpenIsALoss() throws IOException {
+        int position = Header.BYTES + EntrySums.HEAD_BYTES;
+        write(1, 1);
+        try (DiskJournal journal = journal();
+                FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            journal.recover((number, record) -> {});
+            channel.write(ByteBuffer.wrap(new byte[] {'?'}), position);
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            journal.read(new long[] {1}, (number, record) -> {}, () -> read.complete(null));
+            read.join();
+
+            assertThat(journal.losses()).isEqualTo(1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 3})
+    void aMissingSegmentIsALoss(int id) throws IOException {
+        try (SegmentStore store = new SegmentStore(new DiskFolder(folder), new Counts(damage -> {}))) {
+            GroupCommit groups = new GroupCommit(store, store.open());
+            for (int i = 0; i < 3; i++) {
+                groups.intake().append(() -> new byte[10]);
+                groups.turn(1);
+            }
+        }
+        Files.delete(folder.resolve("000000000000000" + id + ".segment"));
+
+        assertThat(losses()).containsExactly(1L, 1L);
+        assertThat(losses()).containsExactly(1L, 0L);
+    }
+
     @Test
     void aSegmentOfTheFirstFormatIsReadAndNotAppendedTo() throws IOException {
         write(1, 1);
@@ -194,5 +266,6 @@ class DamageTest {
             }
             store.close();
         }
+        assertThat(losses()).containsExactly(0L, 0L);
     }
 }

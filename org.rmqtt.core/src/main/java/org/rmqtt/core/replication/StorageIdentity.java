@@ -1,0 +1,213 @@
+package org.rmqtt.core.replication;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptStorageProto;
+import org.rmqtt.wire.KeptWitnessProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Says whether this node's storage still has everything that the node has confirmed as a replica. Thread-safe.
+ *
+ * <p>The storage has a random <em>number</em>; a node that joins with another one is removed from all replica sets. It takes a new
+ * number when its journal reports damage, when the last process went on without the journal, or when it is behind its own
+ * <em>version</em>. That version rises about once a second while the content changes. Other nodes persist it as witnesses, which is
+ * how a directory that was restored from a snapshot is recognised.
+ */
+public final class StorageIdentity {
+    private static final Logger LOG = LoggerFactory.getLogger(StorageIdentity.class);
+
+    private final Environment env;
+    private final Map<Long, Version> witnessed = new TreeMap<>();
+
+    /** The records that the next one replaces. */
+    private final List<Long> records = new ArrayList<>();
+
+    /** What the last process has left; null if that is nothing. */
+    private KeptStorageProto recovered;
+
+    /** Null while there is none. */
+    private JournalAttachment journal;
+
+    private Version written;
+
+    private Version synced;
+
+    /** The losses of the journal that the number takes into account. */
+    private long losses;
+
+    private boolean isAnnounced;
+    private boolean hasWitnessedMore;
+    private volatile boolean isSuspect;
+
+    /** A version of one storage. */
+    public record Version(long store, long version) {
+        /** Nothing is known. */
+        public static final Version NONE = new Version(0, 0);
+    }
+
+    StorageIdentity(Environment env) {
+        this.env = env;
+        renew();
+    }
+
+    private void renew() {
+        written = new Version(env.randomLong() | 1, 0);
+        synced = written;
+    }
+
+    /** The number of the storage, or without a journal of the process. A journal that comes later does not change it. */
+    public synchronized long announce() {
+        isAnnounced = true;
+        if (isDamaged()) {
+            losses = journal.losses();
+            suspect("it is damaged");
+            write(false);
+        }
+        return written.store();
+    }
+
+    /** Whether the journal has found damage since the number was announced. */
+    public synchronized boolean isDamaged() {
+        return journal != null && journal.losses() > losses;
+    }
+
+    /** Whether the storage was found to be damaged or outdated. */
+    public boolean isSuspect() {
+        return isSuspect;
+    }
+
+    // ---- the journal
+
+    /** Takes a record of an earlier process; false if it is of another kind. */
+    public synchronized boolean take(long number, KeptProto record) {
+        if (!record.hasStore() && !record.hasStorage()) {
+            return false;
+        }
+        // release b10a2f72 stored only the number
+        recovered = record.hasStorage()
+                ? record.getStorage()
+                : KeptStorageProto.newBuilder().setStore(record.getStore()).build();
+        records.add(number);
+        return true;
+    }
+
+    /** All records have been taken. */
+    public synchronized void restore(Journal from) {
+        if (isAnnounced) {
+            return;
+        }
+        KeptStorageProto found = Objects.requireNonNullElse(recovered, KeptStorageProto.getDefaultInstance());
+        found.getWitnessedList()
+                .forEach(each -> witnessed.put(each.getNode(), new Version(each.getStore(), each.getVersion())));
+        if (from.losses() > found.getLosses()) {
+            suspect("it is damaged");
+        } else if (found.getIncomplete()) {
+            suspect("the last process went on without it");
+        } else if (recovered != null) {
+            written = new Version(found.getStore(), found.getVersion());
+            synced = written;
+        }
+    }
+
+    /** The journal is rewritten from memory, without the records that were taken. */
+    synchronized void forgetRecords() {
+        records.clear();
+    }
+
+    /** The journal has all inboxes of this node, and carries the identity from now on. */
+    public synchronized void attach(JournalAttachment newJournal) {
+        journal = newJournal;
+        losses = newJournal.losses();
+        write(false);
+    }
+
+    /** The journal is about to go; {@code isReplica} if the node goes on confirming changes. */
+    public synchronized void detach(boolean isReplica) {
+        if (isReplica) {
+            write(true);
+        }
+        journal = null;
+        records.clear();
+    }
+
+    private void write(boolean isIncomplete) {
+        if (journal == null) {
+            return;
+        }
+        KeptStorageProto.Builder proto = KeptStorageProto.newBuilder()
+                .setStore(written.store())
+                .setVersion(written.version())
+                .setLosses(losses)
+                .setIncomplete(isIncomplete);
+        witnessed.forEach((node, its) -> proto.addWitnessed(KeptWitnessProto.newBuilder()
+                .setNode(node)
+                .setStore(its.store())
+                .setVersion(its.version())));
+        long record = journal.replaceQuietly(
+                records, KeptProto.newBuilder().setStorage(proto).build()::toByteArray);
+        records.clear();
+        records.add(record);
+        hasWitnessedMore = false;
+        Version version = written;
+        journal.whenKept(() -> env.schedule(() -> synced(version), 0));
+    }
+
+    /** Not on the journal's thread, which must not wait for a lock. */
+    private synchronized void synced(Version version) {
+        if (version.store() == written.store()) {
+            synced = version;
+        }
+    }
+
+    // ---- versions
+
+    /** Persists a new version if anything has changed, and returns the last one that is synced; called with each heartbeat. */
+    public synchronized Version advance() {
+        boolean hasChanged = journal != null && journal.takeChanged();
+        if (hasChanged) {
+            written = new Version(written.store(), written.version() + 1);
+        }
+        if (hasChanged || hasWitnessedMore) {
+            write(false);
+        }
+        return synced;
+    }
+
+    /** Another node has announced a version of its storage. */
+    public synchronized void witness(long node, Version its) {
+        Version known = witnessed(node);
+        if (its.store() != 0 && (its.store() != known.store() || its.version() > known.version())) {
+            witnessed.put(node, its);
+            hasWitnessedMore = true;
+        }
+    }
+
+    /** The last version that another node has announced. */
+    public synchronized Version witnessed(long node) {
+        return witnessed.getOrDefault(node, Version.NONE);
+    }
+
+    /** A witness has said which version of this node's storage it knows; before this node joins. */
+    public synchronized void compare(long witness, Version known) {
+        if (known.store() == written.store() && known.version() > written.version()) {
+            suspect("it has version " + written.version() + ", but node " + witness + " has seen version "
+                    + known.version());
+            write(false);
+        }
+    }
+
+    private void suspect(String why) {
+        isSuspect = true;
+        renew();
+        LOG.warn("The session storage is not trusted as a replica: {}. In a cluster, other nodes repair it", why);
+    }
+}

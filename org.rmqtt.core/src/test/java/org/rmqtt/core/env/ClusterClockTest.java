@@ -1,0 +1,80 @@
+package org.rmqtt.core.env;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.reflect.Proxy;
+import org.junit.jupiter.api.Test;
+
+class ClusterClockTest {
+    private static final long HOUR = 3_600_000;
+
+    private long now = 1000 * HOUR;
+    private long ownError;
+
+    private final ClusterClock clock = new ClusterClock((Environment) Proxy.newProxyInstance(
+            getClass().getClassLoader(),
+            new Class<?>[] {Environment.class},
+            (proxy, method, arguments) -> method.getName().equals("nanoTime") ? now * 1_000_000 : now + ownError));
+
+    /** A second passes, in which nodes 2, 3 and so on send heartbeats with these errors. */
+    private void beat(long... errors) {
+        now += 1000;
+        for (int i = 0; i < errors.length; i++) {
+            clock.observe(2 + i, now + errors[i]);
+        }
+    }
+
+    private long error() {
+        return clock.currentTimeMillis() - now;
+    }
+
+    @Test
+    void aNodeThatIsAloneUsesItsOwnClock() {
+        beat(0, 0);
+        clock.forgetPeers();
+        ownError = HOUR;
+
+        assertThat(error()).isEqualTo(HOUR);
+    }
+
+    @Test
+    void aJumpOfTheOwnClockIsIgnoredEvenBeforeTheNextHeartbeat() {
+        beat(0, 0);
+        ownError = -HOUR;
+
+        assertThat(error()).isZero();
+        assertThat(clock.clockCorrectionMillis()).isEqualTo(HOUR);
+    }
+
+    @Test
+    void ofTwoNodesTheOneThatHasNotJumpedIsRight() {
+        beat(0);
+        beat(HOUR);
+        assertThat(error()).isZero();
+
+        ownError = HOUR;
+        beat(HOUR);
+        assertThat(error()).isEqualTo(HOUR);
+    }
+
+    @Test
+    void aNodeThatStartsWithAWrongClockFollowsTheOthers() {
+        ownError = HOUR;
+        beat(0, 0);
+
+        assertThat(error()).isZero();
+    }
+
+    @Test
+    void delayedHeartbeatsDoNotSetTheClockBackButAMajorityDoes() {
+        beat(0, 0);
+        beat(-HOUR, -HOUR);
+        assertThat(error()).isZero();
+        beat(0, 0);
+
+        for (int i = 0; i < 4; i++) {
+            beat(-HOUR, -HOUR);
+        }
+        assertThat(error()).isEqualTo(-HOUR);
+    }
+}

@@ -1,0 +1,61 @@
+package org.rmqtt.simulator;
+
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/** Keeps the faults of a run within what the cluster promises to survive: one lost disk and one wrong clock at a time. */
+final class FaultBudget {
+    private final SimCluster cluster;
+    private BooleanSupplier isDiskRepaired = () -> true;
+    private boolean isClockWrong;
+
+    FaultBudget(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    /** The kinds for which a node without a cluster has no remedy, given the other kinds of its run. */
+    static Set<FaultKind> beyondOneNode(Collection<FaultKind> swarm) {
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.CLOCK);
+        if (swarm.stream().anyMatch(Set.of(FaultKind.CRASH, FaultKind.POWER, FaultKind.FULL_DISK)::contains)) {
+            kinds.add(FaultKind.STORAGE_RESTART);
+        }
+        return kinds;
+    }
+
+    /** Whether a node may lose its disk, or go on without it; if so, no other may until that is repaired. */
+    boolean takeDisk(SimNode node) {
+        boolean isRedundant = cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() > 1);
+        if (!node.isReady() || !isRedundant || !isDiskRepaired.getAsBoolean()) {
+            return false;
+        }
+        cluster.expectDamage();
+        long store = store(node);
+        SimProcess process = node.process();
+        isDiskRepaired = () -> store(node) != store
+                || node.process() == process && node.isReady() && node.disk().isHealthy();
+        return true;
+    }
+
+    private long store(SimNode node) {
+        return cluster.log().state().with(state -> state.store(node.id()));
+    }
+
+    /** Sets the clock of a node wrong unless another one is; returns what sets it right. */
+    Runnable jump(SimNode node, int millis) {
+        SimProcess process = node.process();
+        if (isClockWrong || process == null) {
+            return () -> {};
+        }
+        isClockWrong = true;
+        process.setClockOffset(millis);
+        return () -> {
+            process.setClockOffset(0);
+            isClockWrong = false;
+        };
+    }
+}

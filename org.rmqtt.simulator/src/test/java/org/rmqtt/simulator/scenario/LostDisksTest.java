@@ -1,0 +1,211 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimDisk;
+import org.rmqtt.simulator.world.SimNode;
+
+/** Disks that are lost, damaged or outdated. */
+class LostDisksTest extends ClusterScenario {
+    private SimClient subscriber;
+    private SimClient publisher;
+
+    /** The subscriber is offline, and its session is on node 1 and on {@link #follower}. */
+    private void start(long seed, SimCluster.Settings settings) {
+        create(seed, settings).start();
+        subscriber = persistent("subscriber", 1);
+        subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+        subscriber.disconnect();
+        settle();
+        publisher = clean("publisher", bystander());
+    }
+
+    private List<Long> replicas() {
+        return cluster.log().state().client("subscriber").inbox().copies();
+    }
+
+    private long follower() {
+        return replicas().stream().filter(node -> node != 1).findFirst().orElseThrow();
+    }
+
+    private long bystander() {
+        return cluster.nodes().stream()
+                .map(SimNode::id)
+                .filter(node -> !replicas().contains(node))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void killAll() {
+        cluster.nodes().forEach(SimNode::kill);
+    }
+
+    private long total(String counter) {
+        return cluster.nodes().stream()
+                .mapToLong(node -> node.broker().runtime().counters().get(counter))
+                .sum();
+    }
+
+    @Seeded
+    void aPrimaryThatHearsNobodyAcknowledgesNothingFromItsOwnDisk(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        SimClient local = clean("local", 1);
+        cluster.network().cutLanes(1, 2);
+        cluster.network().cutLanes(1, 3);
+
+        local.publish("t", "one", QoS.AT_LEAST_ONCE);
+        cluster.scheduler().runFor(4000);
+
+        assertThat(local.acknowledged()).isEmpty();
+        assertThat(replicas()).hasSize(2);
+    }
+
+    @Seeded
+    void aNodeDoesNotBlameItsFollowerForItsOwnPause(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        InboxPlace before = cluster.log().state().client("subscriber").inbox();
+        cluster.node(follower()).disk().setSlow(200);
+        publisher.publish("t", "one", QoS.AT_LEAST_ONCE);
+        until(
+                "the primary has the message",
+                () -> broker(1).registry().get("subscriber").outbound().queued() == 1);
+        cluster.scheduler().runFor(1);
+
+        Runnable resume = cluster.node(1).pause();
+        Runnable heal = cluster.network().cutLanes(follower(), 1);
+        cluster.scheduler().runFor(2000);
+        resume.run();
+        cluster.scheduler().runFor(50);
+        heal.run();
+        until("the message is acknowledged", publisher::isQuiet);
+        settle();
+
+        assertThat(cluster.log().state().client("subscriber").inbox()).isEqualTo(before);
+    }
+
+    @Seeded
+    void withThreeReplicasAnyTwoNodesMayFailTogether(long seed) {
+        SimCluster.Settings usual = SimCluster.Settings.of(5);
+        start(seed, new SimCluster.Settings(5, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), 3));
+        publish(publisher, "t", "one");
+
+        List.of(1L, follower()).forEach(node -> cluster.node(node).losePower());
+        publish(publisher, "t", "two");
+
+        assertThat(connect(subscriber, publisher.visits().get(0).node())).isTrue();
+        expect(subscriber, "one", "two");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"FLIP, true", "FLIP, false", "TRUNCATE, true", "TRUNCATE, false", "REMOVE, true", "REMOVE, false"})
+    void aDamagedReplicaNeverBeatsAnIntactOne(SimDisk.Rot how, boolean isPrimary) {
+        for (long seed = 1; seed <= 5; seed++) {
+            start(seed, SimCluster.Settings.of(3));
+            String[] texts = IntStream.range(0, 30).mapToObj(String::valueOf).toArray(String[]::new);
+            Arrays.stream(texts).forEach(text -> publish(publisher, "t", text));
+            long damaged = isPrimary ? 1 : follower();
+
+            killAll();
+            cluster.node(damaged).disk().rot(how);
+            cluster.expectDamage();
+            cluster.start();
+
+            assertThat(connect(subscriber, damaged)).isTrue();
+            expect(subscriber, texts);
+            until("the session has two replicas again", () -> replicas().size() == 2);
+        }
+    }
+
+    @Seeded
+    void aDirectoryFromAnOldSnapshotNeverBeatsAnIntactOne(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        publish(publisher, "t", "one");
+        retain("old");
+        Map<String, byte[]> snapshot = cluster.node(1).disk().snapshot();
+        publish(publisher, "t", "two");
+        retain("");
+        cluster.scheduler().runFor(3500);
+
+        killAll();
+        cluster.node(1).disk().restore(snapshot);
+        cluster.expectDamage();
+        cluster.start();
+
+        assertThat(runtime(1).retained("r", 0, 10)).isEmpty();
+        assertThat(connect(subscriber, 1)).isTrue();
+        expect(subscriber, "one", "two");
+        cluster.scheduler().runFor(30_000);
+        assertThat(cluster.nodes())
+                .allMatch(node -> node.broker().runtime().retained("r", 0, 10).isEmpty());
+    }
+
+    private void retain(String text) {
+        publisher.publish(new SimClient.Published("r", text, QoS.AT_LEAST_ONCE, true, 0));
+        until("the message is retained", publisher::isQuiet);
+        settle();
+    }
+
+    @Seeded
+    void aNodeThatDiesWithoutItsJournalIsNoReplica(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        publish(publisher, "t", "one");
+        cluster.node(1).restartStorage(60_000);
+        settle();
+        publish(publisher, "t", "two");
+
+        killAll();
+        cluster.expectDamage();
+        cluster.start();
+
+        assertThat(connect(subscriber, 1)).isTrue();
+        expect(subscriber, "one", "two");
+    }
+
+    @Seeded
+    void anOutdatedReplicaIsTheLastResortAndIsReported(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        publish(publisher, "t", "one");
+        Map<String, byte[]> snapshot = cluster.node(1).disk().snapshot();
+        publish(publisher, "t", "two");
+        cluster.scheduler().runFor(3500);
+
+        killAll();
+        cluster.node(1).disk().restore(snapshot);
+        cluster.node(follower()).disk().wipe();
+        cluster.expectDamage();
+        cluster.expectLoss();
+        cluster.start();
+
+        assertThat(connect(subscriber, 2)).isTrue();
+        expect(subscriber, "one");
+        assertThat(total("session.salvaged")).isEqualTo(1);
+        assertThat(total("session.lost")).isZero();
+    }
+
+    @Seeded
+    void aSessionWithoutAnyReplicaEndsAndIsReported(long seed) {
+        start(seed, SimCluster.Settings.of(3));
+        publish(publisher, "t", "one");
+
+        killAll();
+        replicas().forEach(node -> cluster.node(node).disk().wipe());
+        cluster.expectLoss();
+        cluster.start();
+        until("the session has ended", () -> cluster.log().state().client("subscriber") == null);
+
+        assertThat(connect(subscriber, 1)).isFalse();
+        assertThat(total("session.lost")).isEqualTo(1);
+        assertThat(cluster.nodes())
+                .anyMatch(node -> node.broker().runtime().gauges().get("cluster.copies.lost") == 1);
+    }
+}
