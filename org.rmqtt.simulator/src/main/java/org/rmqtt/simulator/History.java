@@ -28,7 +28,8 @@ final class History {
     }
 
     private static boolean wants(SimClient client, String topic) {
-        return client.subscriptions().stream().anyMatch(each -> Topics.matches(each.filter(), topic));
+        String due = topic.replaceFirst("^\\$delayed/\\d+/", "");
+        return client.subscriptions().stream().anyMatch(each -> Topics.matches(each.filter(), due));
     }
 
     Stream<SimClient> persistentSubscribers() {
@@ -134,8 +135,11 @@ final class History {
     static Optional<String> redelivery(SimClient client, int acknowledged) {
         List<String> received = client.received();
         Set<String> before = new HashSet<>(received.subList(0, acknowledged));
-        return received.stream()
+        return client.deliveries().stream()
                 .skip(acknowledged)
+                // a publisher's repeat of a delayed message may become due only now
+                .filter(each -> each.qos() == QoS.EXACTLY_ONCE || !each.topic().startsWith("later/"))
+                .map(Delivery::text)
                 .filter(before::contains)
                 .findFirst()
                 .map(text -> "resurrected: " + client.id() + " got '" + text + "' long after it had acknowledged it");
@@ -162,7 +166,10 @@ final class History {
         Map<String, Integer> last = new HashMap<>();
         for (Delivery next : subscriber.deliveries()) {
             String[] words = next.text().split(" ");
-            if (next.qos() != QoS.AT_MOST_ONCE && persistent.contains(words[0]) && seen.add(next.text())) {
+            if (next.qos() != QoS.AT_MOST_ONCE
+                    && persistent.contains(words[0])
+                    && !next.topic().startsWith("later/")
+                    && seen.add(next.text())) {
                 int number = Integer.parseInt(words[2].replace(".", ""));
                 Integer before = last.put(words[0] + words[1] + next.topic(), number);
                 if (before != null && before > number) {

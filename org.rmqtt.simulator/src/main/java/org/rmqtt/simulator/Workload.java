@@ -90,6 +90,7 @@ final class Workload {
             SimClient subscriber = add("sub" + i, false);
             subscriber.subscribe(dice.oneIn(4) ? "t/0" : "t/#", dice.pick(RELIABLE));
             subscriber.subscribe("will/#", dice.pick(RELIABLE));
+            subscriber.subscribe("later/#", dice.pick(RELIABLE));
         }
         for (int i = dice.between(0, 2); i > 0; i--) {
             add("clean" + i, true).subscribe("t/#", QoS.EXACTLY_ONCE);
@@ -198,8 +199,9 @@ final class Workload {
             QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
             String text = publisher.id() + " q" + qos.value() + " " + ++messages + ".";
             boolean retain = dice.oneIn(10);
-            publisher.publish(new SimClient.Published(
-                    (retain ? "retained/" : "t/") + dice.below(2), text, qos, retain, dice.below(maxPayload + 1)));
+            String prefix = retain ? "retained/" : dice.oneIn(15) ? "$delayed/" + dice.between(1, 8) + "/later/" : "t/";
+            publisher.publish(
+                    new SimClient.Published(prefix + dice.below(2), text, qos, retain, dice.below(maxPayload + 1)));
         }
     }
 

@@ -152,6 +152,7 @@ public final class Broker implements AutoCloseable {
         gate = new LoopContexts(
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
         feeds = new Feeds(nodeId, loops, gate, cluster);
+        delayed.replicateTo(feeds.delayed());
         keptRetained = new PersistentRetained(env, retained);
         PersistentInboxes inboxes =
                 new PersistentInboxes(nodeDelivery, loops, registry, keptClients::sessionOf, cluster.replicas());

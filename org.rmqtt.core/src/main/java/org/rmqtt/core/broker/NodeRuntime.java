@@ -101,9 +101,15 @@ final class NodeRuntime implements BrokerRuntime {
         switch (delayed == null
                 ? DelayedMessages.Outcome.PUBLISH_NOW
                 : BrokerMessages.delay(
-                        context, message.withNumber(context.delivery().nextNumber()), delayed.seconds(), null)) {
+                        context,
+                        message.withNumber(context.delivery().nextNumber()),
+                        delayed.seconds(),
+                        null,
+                        () -> done.complete(false))) {
             case PUBLISH_NOW -> done.complete(broker.route(message).hasSubscribers());
-            case WAITS -> context.delivery().persistence().journal().whenKept(() -> done.complete(false));
+            case WAITS -> {
+                // completed when it is durable
+            }
             case REFUSED ->
                 done.completeExceptionally(new IllegalStateException("too many delayed messages are queued"));
         }

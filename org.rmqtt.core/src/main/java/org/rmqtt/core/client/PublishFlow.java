@@ -487,7 +487,9 @@ final class PublishFlow {
                 isInCopies ? message : message.withNumber(context.delivery().nextNumber());
         Runnable withIt =
                 qos == QoS.EXACTLY_ONCE && !isInCopies ? () -> received().complete(packetId) : null;
-        DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withIt);
+        Ticket durable = new Ticket();
+        durable.add();
+        DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withIt, durable::settle);
         if (outcome == DelayedMessages.Outcome.REFUSED) {
 
             refuse(
@@ -497,15 +499,15 @@ final class PublishFlow {
         } else if (outcome == DelayedMessages.Outcome.WAITS) {
 
             if (isInCopies) {
-                received().routed(packetId, received().picks(packetId), null);
-                persistence.journal().whenKept(() -> tellCopies(packetId));
+                received().routed(packetId, received().picks(packetId), durable);
+                durable.whenDone(() -> tellCopies(packetId));
             }
-            acknowledge(qos, packetId, ReasonCode.SUCCESS, null, persistence.awaitJournal(null));
+            acknowledge(qos, packetId, ReasonCode.SUCCESS, null, durable);
         }
         return outcome != DelayedMessages.Outcome.PUBLISH_NOW;
     }
 
-    /** This node has a delayed message for sure: if its client brings it again, wherever, that is only answered. */
+    /** A delayed message is durable: if its client brings it again, wherever, that is only answered. */
     private void tellCopies(int packetId) {
         if (!session.isEnded() && session.unreleased().contains(packetId)) {
             received().complete(packetId);

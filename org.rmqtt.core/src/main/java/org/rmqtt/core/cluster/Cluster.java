@@ -318,6 +318,12 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         hasLeft |= isMember();
     }
 
+    /** Whether what this node acknowledges is the cluster's concern; it still is while the node drains. Any thread. */
+    public boolean acknowledgesForCluster() {
+        Membership now = membership;
+        return (now.isInCluster() || now == Membership.LEAVING) && (!hasLeft || settings.drainsOnStop());
+    }
+
     /** Whether clients are to be sent to other nodes when the plug-in is stopped. */
     public boolean drainsOnStop() {
         return settings.drainsOnStop();

@@ -2,11 +2,13 @@ package org.rmqtt.core.delivery;
 
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
@@ -21,6 +23,9 @@ import org.rmqtt.core.topic.DirectTopics;
 /**
  * Messages of {@code $delayed/{seconds}/{topic}} that wait for their time. They live on one loop; any thread may add. At
  * most so many wait as the key {@code mqtt.delayed_publish_max} says, and no more than there is memory for.
+ *
+ * <p>A single node stores them in its journal. A node of a cluster hands them to its {@link Replicas}, and whichever node is the
+ * primary there {@linkplain #adopt adopts} them.
  */
 public final class DelayedMessages {
     /** RMQTT's default of {@code mqtt.delayed_publish_max}. */
@@ -40,6 +45,7 @@ public final class DelayedMessages {
     private volatile int max = MAX_DEFAULT;
     private volatile boolean immediate = true;
     private volatile Journal journal;
+    private volatile Replicas replicas;
     private long order;
 
     /** A message that waits, and its record. */
@@ -49,6 +55,9 @@ public final class DelayedMessages {
         long order;
         Journal journal;
         long number;
+
+        /** Null unless a replicated inbox stores it. */
+        Adopter adopter;
 
         Waiting(Message message, long dueNanos, Journal journal, long number) {
             this.message = message;
@@ -75,6 +84,22 @@ public final class DelayedMessages {
         void publish(Message message, Runnable whenAccepted);
     }
 
+    /** Stores delayed messages on several nodes. Any thread. */
+    public interface Replicas {
+        /** Whether this node is in a cluster. */
+        boolean isOn();
+
+        /** Stores a message; {@code done} gets true when it is committed and adopted, or false if the node has left its cluster. */
+        void store(Message message, long dueMillis, Consumer<Boolean> done);
+    }
+
+    /** The replicated inbox that stores some messages. */
+    @FunctionalInterface
+    public interface Adopter {
+        /** Every receiver has accepted the message with this record, or it has expired; any thread. */
+        void published(long record);
+    }
+
     /** Messages wait on the given loop, take from a budget, and leave by a passage. */
     public DelayedMessages(
             Environment env, SessionLoop loop, Publisher publisher, MemoryBudget budget, Passage passage) {
@@ -94,6 +119,11 @@ public final class DelayedMessages {
     public void configure(int newMax, boolean newImmediate) {
         max = newMax;
         immediate = newImmediate;
+    }
+
+    /** Sets where messages are stored in a cluster; before the first one. */
+    public void replicateTo(Replicas newReplicas) {
+        replicas = newReplicas;
     }
 
     /** How many wait. */
@@ -120,8 +150,9 @@ public final class DelayedMessages {
      * Routes a message after a delay in seconds.
      *
      * @param withIt run if the message waits; a crash leaves the message and what this writes, or neither. May be null
+     * @param whenStored run on any thread if the message waits: when it is replicated, or has been appended to the journal
      */
-    public Outcome add(Message message, long delaySeconds, Runnable withIt) {
+    public Outcome add(Message message, long delaySeconds, Runnable withIt, Runnable whenStored) {
         int weight = PLACE + Weight.of(message);
         if (!budget.admits(budget.held(Holder.DELAYED), weight, 1)) {
             budget.notices().notDelayed(message.origin().clientId());
@@ -133,6 +164,25 @@ public final class DelayedMessages {
         }
         budget.add(Holder.DELAYED, weight);
         long delayMillis = TimeUnit.SECONDS.toMillis(delaySeconds);
+        if (replicas == null || !replicas.isOn()) {
+            storeHere(message, delayMillis, withIt);
+            whenStored.run();
+            return Outcome.WAITS;
+        }
+        Optional.ofNullable(withIt).ifPresent(Runnable::run);
+        long dueMillis = env.currentTimeMillis() + delayMillis;
+        replicas.store(message, dueMillis, isAdopted -> {
+            if (isAdopted) {
+                uncount(message);
+            } else {
+                storeHere(message, Math.max(0, dueMillis - env.currentTimeMillis()), null);
+            }
+            whenStored.run();
+        });
+        return Outcome.WAITS;
+    }
+
+    private void storeHere(Message message, long delayMillis, Runnable withIt) {
         Journal current = journal;
         Runnable keep = () -> {
             long number = current == null
@@ -141,20 +191,20 @@ public final class DelayedMessages {
             if (withIt != null) {
                 withIt.run();
             }
-            await(message, delayMillis, current, number);
+            await(message, delayMillis, current, number, null);
         };
         if (current == null || withIt == null) {
             keep.run();
         } else {
             current.atOnce(keep);
         }
-        return Outcome.WAITS;
     }
 
-    private void await(Message message, long delayMillis, Journal keptIn, long number) {
+    private void await(Message message, long delayMillis, Journal keptIn, long number, Adopter adopter) {
         long due = env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
         loop.execute(() -> {
             Waiting added = new Waiting(message, due, keptIn, number);
+            added.adopter = adopter;
             added.order = order++;
             waiting.add(added);
             if (delayMillis > 0) {
@@ -172,6 +222,9 @@ public final class DelayedMessages {
         journal = newJournal;
         loop.execute(() -> {
             for (Waiting each : waiting) {
+                if (each.adopter != null) {
+                    continue;
+                }
                 if (newJournal != null && each.journal != newJournal) {
                     long left = TimeUnit.NANOSECONDS.toMillis(each.dueNanos - env.nanoTime());
                     each.number = newJournal.append(new DelayedRecord(each.message, env.currentTimeMillis() + left));
@@ -184,9 +237,31 @@ public final class DelayedMessages {
 
     /** Takes back one that an earlier process has accepted, and so whatever the limits say. */
     public void addAgain(Message message, long dueMillis, long number) {
+        addAgain(message, dueMillis, journal, number, null);
+    }
+
+    /** The same for one that a replicated inbox stores in a record. */
+    public void adopt(Message message, long dueMillis, long record, Adopter adopter) {
+        addAgain(message, dueMillis, null, record, adopter);
+    }
+
+    private void addAgain(Message message, long dueMillis, Journal keptIn, long number, Adopter adopter) {
         count.incrementAndGet();
         budget.add(Holder.DELAYED, PLACE + Weight.of(message));
-        await(message, Math.max(0, dueMillis - env.currentTimeMillis()), journal, number);
+        await(message, Math.max(0, dueMillis - env.currentTimeMillis()), keptIn, number, adopter);
+    }
+
+    /** Another node publishes the messages of an inbox from now on. */
+    public void withdraw(Adopter adopter) {
+        loop.execute(() -> {
+            waiting.stream().filter(each -> each.adopter == adopter).forEach(each -> uncount(each.message));
+            waiting.removeIf(each -> each.adopter == adopter);
+        });
+    }
+
+    private void uncount(Message message) {
+        count.decrementAndGet();
+        budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
     }
 
     private void release() {
@@ -197,8 +272,7 @@ public final class DelayedMessages {
             }
             Waiting due = waiting.poll();
             Message message = due.message;
-            count.decrementAndGet();
-            budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
+            uncount(message);
             if (!message.isExpired(env.currentTimeMillis())) {
                 publisher.publish(message, () -> forget(due));
             } else {
@@ -208,8 +282,10 @@ public final class DelayedMessages {
     }
 
     private void forget(Waiting published) {
-        // after the end of its journal, sessions may have it in memory only
-        if (published.journal == journal) {
+        if (published.adopter != null) {
+            published.adopter.published(published.number);
+        } else if (published.journal == journal) {
+            // after the end of its journal, sessions may have it in memory only
             drop(published);
         }
         passage.leave();

@@ -19,6 +19,7 @@ import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.cluster.Cluster;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.InnerIds;
@@ -37,7 +38,7 @@ public final class Feeds {
     private static final long LOOK_MILLIS = 250;
     private static final long PATIENCE_SECONDS = 5;
 
-    /** Within this time an ingress bridge has noticed that the node is leaving, and has stopped. */
+    /** Within this time an ingress bridge has noticed that the node is leaving, and has stopped; so has the session for delayed messages. */
     private static final long NOTICE_MILLIS = 600;
 
     private final long self;
@@ -45,6 +46,7 @@ public final class Feeds {
     private final SessionLoop loop;
     private final LoopContexts gate;
     private final Cluster cluster;
+    private final DelayedReplicas delayed;
     private final Map<String, NodeFeed> open = new ConcurrentHashMap<>();
     private final Map<String, Retiring> retiring = new HashMap<>();
     private final AtomicLong made = new AtomicLong();
@@ -66,6 +68,12 @@ public final class Feeds {
         this.loop = loops.get(0);
         this.gate = gate;
         this.cluster = cluster;
+        this.delayed = new DelayedReplicas(self, loop, gate, cluster::acknowledgesForCluster);
+    }
+
+    /** Where this node stores delayed messages in a cluster. */
+    public DelayedMessages.Replicas delayed() {
+        return delayed;
     }
 
     /** The node has what was stored, and its cluster; waits a little until the feeds are subscribed. */
@@ -84,7 +92,7 @@ public final class Feeds {
         CompletableFuture<Void> apart = new CompletableFuture<>();
         leaving = apart;
         try {
-            if (made.get() > 0) {
+            if (delayed.release() || made.get() > 0) {
                 this.cluster.hub().env().await(new CompletableFuture<>(), NOTICE_MILLIS);
             }
             if (begun.isDone() && !open.isEmpty()) {

@@ -7,6 +7,8 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSentProto;
@@ -164,6 +166,19 @@ public final class Inbox {
     /** Tells the next primary which retained messages are still pending for the client. */
     public void appendPendingRetained(KeptOwedProto pending) {
         log.append(RawRecord.of(KeptProto.newBuilder().setOwed(pending)));
+    }
+
+    /** Stores a message that is to be published later; returns its record. */
+    public long appendDelayed(Message message, long dueMillis) {
+        return log.append(RawRecord.of(KeptProto.newBuilder()
+                .setDelayed(KeptDelayedProto.newBuilder()
+                        .setMessage(WireMessages.encode(message))
+                        .setDueMillis(dueMillis))));
+    }
+
+    /** Drops such a record. */
+    public void dropDelayed(long record) {
+        log.drop(record);
     }
 
     // ---- duplicates

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -18,6 +19,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
@@ -45,6 +47,7 @@ public final class InboxLoader {
     /** All records that are not entries. */
     private final SortedMap<Long, KeptProto> others = new TreeMap<>();
 
+    private final Map<Long, KeptDelayedProto> delayed = new LinkedHashMap<>(0);
     private final List<Long> unreadable = new ArrayList<>(0);
 
     /** Indexes of the entries in the order of the queue. */
@@ -182,6 +185,7 @@ public final class InboxLoader {
                     pendingRetained.add(record.getOwed());
                     log.drop(number);
                 }
+                case DELAYED -> delayed.put(number, record.getDelayed());
                 case TAKEN -> inbox.duplicates().restore(number, record, log);
                 case RECEIVED -> inbox.received().restore(number, record.getReceived());
                 case SENT -> {
@@ -237,7 +241,7 @@ public final class InboxLoader {
         for (int i : queue) {
             lastPacketId = index.packetId(i) == 0 ? lastPacketId : index.packetId(i);
         }
-        return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained);
+        return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained, delayed);
     }
 
     private void addToFilter(Inbox inbox, int i) {

@@ -1,6 +1,8 @@
 package org.rmqtt.core.inbox;
 
 import java.util.List;
+import java.util.Map;
+import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;
 
 /**
@@ -12,6 +14,7 @@ import org.rmqtt.wire.KeptOwedProto;
  * @param evicted the messages that follow, which stay in the journal for now; null if there are none
  * @param lastPacketId the packet identifier of the newest message, or 0
  * @param pendingRetained retained messages that have not been sent since the client subscribed
+ * @param delayed messages that are to be published later, by their records
  */
 public record RecoveredContent(
         List<InboxEntry> released,
@@ -19,4 +22,5 @@ public record RecoveredContent(
         int sent,
         EvictedQueue evicted,
         int lastPacketId,
-        List<KeptOwedProto> pendingRetained) {}
+        List<KeptOwedProto> pendingRetained,
+        Map<Long, KeptDelayedProto> delayed) {}

@@ -90,9 +90,16 @@ public final class BrokerMessages {
         }
     }
 
-    /** Holds a message back as {@link DelayedMessages#add} does, and counts the outcome. */
-    public static DelayedMessages.Outcome delay(LoopContext context, Message message, long seconds, Runnable withIt) {
-        DelayedMessages.Outcome outcome = context.services().delayed().add(message, seconds, withIt);
+    /**
+     * Holds a message back as {@link DelayedMessages#add} does, and counts the outcome.
+     *
+     * @param whenDurable run on the loop if the message waits, once it would survive this node's crash
+     */
+    public static DelayedMessages.Outcome delay(
+            LoopContext context, Message message, long seconds, Runnable withIt, Runnable whenDurable) {
+        Runnable whenStored = () -> context.loop()
+                .execute(() -> context.delivery().persistence().journal().whenKept(whenDurable));
+        DelayedMessages.Outcome outcome = context.services().delayed().add(message, seconds, withIt, whenStored);
         if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {
             context.counters()
                     .add(outcome == DelayedMessages.Outcome.WAITS ? Counter.DELAYED : Counter.DELAYED_REFUSED);

@@ -44,6 +44,7 @@ public final class Session implements LocalClient {
     private EarlierMessages earlier;
     private RewrittenFilters rewritten;
     private SessionDrops drops;
+    private DelayedInbox delayed;
     private volatile long epoch;
     private volatile long previousEpoch = -1;
     /** Null unless this node is the primary of a replicated inbox. */
@@ -198,6 +199,9 @@ public final class Session implements LocalClient {
         RecoveredContent content = inbox.open(log, loader);
         inbox.received().packetIds().forEach(unreleased::add);
         new OutboundContent(outbound).restore(content);
+        if (!content.delayed().isEmpty()) {
+            delayed().restore(content.delayed());
+        }
         if (residence.isRecovering()) {
             outbound.inflightMessages().randomizePacketIds();
             residence.moveTo(Residence.RESIDENT, loop());
@@ -280,6 +284,12 @@ public final class Session implements LocalClient {
     public EarlierMessages earlier() {
         earlier = earlier == null ? new EarlierMessages(this) : earlier;
         return earlier;
+    }
+
+    /** The messages that it stores for later; only an inner session has any. */
+    public DelayedInbox delayed() {
+        delayed = delayed == null ? new DelayedInbox(this) : delayed;
+        return delayed;
     }
 
     /** Its filters that interceptors have rewritten. */
@@ -579,8 +589,15 @@ public final class Session implements LocalClient {
         }
     }
 
+    private void finish(Residence last) {
+        residence.moveTo(last, loop());
+        if (delayed != null) {
+            delayed.withdraw();
+        }
+    }
+
     private void leave(Residence next) {
-        residence.moveTo(next, loop());
+        finish(next);
         if (earlier != null) {
             earlier.end(Set.of());
         }
@@ -618,7 +635,7 @@ public final class Session implements LocalClient {
         if (isEnded()) {
             return;
         }
-        residence.moveTo(Residence.ENDED, loop());
+        finish(Residence.ENDED);
         SessionConnection old = connection;
         connection = null;
         new OutboundContent(outbound).end(earlier == null ? null : earlier::end);

@@ -55,10 +55,13 @@ public final class SessionWills implements WillPublisher {
     private void route(Message will, DelayedTopic delayed, Runnable accepted) {
         LoopContext context = session.context();
         Message message = context.services().hooks().addressed(will);
-        if (delayed != null
-                && BrokerMessages.delay(context, message, delayed.seconds(), null)
-                        != DelayedMessages.Outcome.PUBLISH_NOW) {
-            context.delivery().persistence().journal().whenKept(accepted);
+        DelayedMessages.Outcome outcome = delayed == null
+                ? DelayedMessages.Outcome.PUBLISH_NOW
+                : BrokerMessages.delay(context, message, delayed.seconds(), null, accepted);
+        if (outcome == DelayedMessages.Outcome.REFUSED) {
+            loop().execute(accepted);
+        }
+        if (outcome != DelayedMessages.Outcome.PUBLISH_NOW) {
             return;
         }
         Ticket ticket = context.route(message, 0).ticket();

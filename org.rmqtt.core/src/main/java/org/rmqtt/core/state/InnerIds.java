@@ -36,6 +36,11 @@ public final class InnerIds {
         return parts != null && parts.matches() ? Long.parseLong(parts.group(1)) : -1;
     }
 
+    /** That of the session which stores the delayed messages that a node of a cluster has accepted. */
+    public static String delayed(long node) {
+        return INNER + "delayed/" + node;
+    }
+
     /** That of a publisher. */
     public static String publisher(long node, String name, long number) {
         return INNER + "publisher/" + node + "/" + name + "/" + number;

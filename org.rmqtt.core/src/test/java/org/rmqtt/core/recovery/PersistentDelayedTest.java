@@ -98,8 +98,8 @@ class PersistentDelayedTest {
     void aMessageWaitsInTheNextProcessToo() throws IOException {
         MemoryJournal journal = new MemoryJournal();
         Process before = new Process(journal);
-        before.messages.add(message("waits"), 3600, null);
-        before.messages.add(message("now"), 0, null);
+        before.messages.add(message("waits"), 3600, null, () -> {});
+        before.messages.add(message("now"), 0, null, () -> {});
         settle();
         assertEquals(List.of("now"), before.published);
         before.accepted.forEach(Runnable::run);
@@ -115,10 +115,10 @@ class PersistentDelayedTest {
     void aJournalThatComesBackHasWhatWaitsNow() throws IOException {
         MemoryJournal journal = new MemoryJournal(Runnable::run);
         Process process = new Process(journal);
-        process.messages.add(message("before"), 3600, null);
+        process.messages.add(message("before"), 3600, null, () -> {});
         process.binding.leave(journal);
         journal.write();
-        process.messages.add(message("meanwhile"), 3600, null);
+        process.messages.add(message("meanwhile"), 3600, null, () -> {});
         MemoryJournal again = journal.crash();
         process.binding.use(again);
         again.write();

@@ -258,8 +258,13 @@ public final class SimNode {
 
     /** The cluster plug-in is stopped until {@link #startPlugin}. */
     public void stopPlugin() {
+        stopPlugin(false);
+    }
+
+    /** The same with {@code on_stop = "drain"} or without. */
+    public void stopPlugin(boolean drains) {
         change(current -> {
-            current.broker.cluster().unsetLog(current.server, false);
+            current.broker.cluster().unsetLog(current.server, drains);
             current.stopPlugin();
         });
     }

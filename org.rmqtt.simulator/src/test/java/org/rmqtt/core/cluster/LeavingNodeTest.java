@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 
@@ -56,8 +57,8 @@ class LeavingNodeTest {
 
     @Test
     void aNodeThatIsBackDoesNotBringClientsThatHaveLeftMeanwhile() {
-        nodes.connectClean("leaves", 2, "t");
-        nodes.connectClean("stays", 2, "t");
+        nodes.connectClean("leaves", 2, "t", QoS.AT_MOST_ONCE);
+        nodes.connectClean("stays", 2, "t", QoS.AT_MOST_ONCE);
         NodeRef owner = nodes.ref(2);
         nodes.node(2).clientLeaves("leaves");
         nodes.apply(new Command.NodeDown(owner, 1));

@@ -116,9 +116,13 @@ final class TestCluster {
 
     /** A client with a clean session connects to a node and subscribes with QoS 2. */
     void connectClean(String client, long node, String filter) {
+        connectClean(client, node, filter, QoS.EXACTLY_ONCE);
+    }
+
+    void connectClean(String client, long node, String filter, QoS qos) {
         node(node).open(client);
         apply(new Command.Claim(ref(node), client, ++claims, true, 0, null, 100, 1));
-        subscribe(client, filter, QoS.EXACTLY_ONCE);
+        subscribe(client, filter, qos);
     }
 
     void subscribe(String client, String filter, QoS qos) {

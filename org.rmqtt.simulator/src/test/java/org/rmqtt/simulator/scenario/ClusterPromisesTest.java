@@ -119,10 +119,10 @@ class ClusterPromisesTest extends ClusterScenario {
         Session session = session(client);
         long node = committed(client).owner().id();
         cluster.node(node).disk().setFull(true);
-        Message filler = message(Origin.Kind.CUSTOM, node, "filler", QoS.AT_LEAST_ONCE);
+
         LoopJournal journal = session.context().delivery().persistence().journal();
         session.loop().execute(() -> {
-            session.context().services().delayed().add(filler, 3600, null);
+            journal.node().current().append(KeptProto.getDefaultInstance()::toByteArray);
             journal.whenKept(() -> {});
         });
         until("the journal is full", () -> !journal.node().hasRoom());
@@ -195,7 +195,7 @@ class ClusterPromisesTest extends ClusterScenario {
 
     private void addDelayed(String text, long number) {
         Message message = message(Origin.Kind.CUSTOM, 1, text, QoS.EXACTLY_ONCE).withNumber(number);
-        servicesAt(publisher).delayed().add(message, 0, null);
+        servicesAt(publisher).delayed().add(message, 0, null, () -> {});
     }
 
     @Seeded

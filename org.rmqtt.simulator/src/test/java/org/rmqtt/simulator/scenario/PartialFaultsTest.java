@@ -178,18 +178,39 @@ class PartialFaultsTest extends ClusterScenario {
     }
 
     @Seeded
+    void delayedMessagesOutliveTheNodeThatHasAcceptedThem(long seed) {
+        start(seed, 3);
+        SimClient subscriber = persistent("subscriber", 3);
+        subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+        publish(clean("first", 1), "$delayed/60/t", "of a drained node");
+        terminate(1);
+        cluster.node(1).start();
+        until("node 1 is back", cluster.node(1)::isReady);
+        publish(clean("second", 2), "$delayed/60/t", "of a lost disk");
+        cluster.node(2).losePower();
+        cluster.node(2).disk().wipe();
+
+        cluster.scheduler().runFor(30_000);
+        assertThat(subscriber.received()).isEmpty();
+        expect(subscriber, "of a drained node", "of a lost disk");
+        assertThat(List.of(1L, 3L))
+                .allMatch(node -> await(runtime(node).delayed()).isEmpty());
+    }
+
+    @Seeded
     void aNodeThatDrainsWhenItsPluginStopsRefusesClientsUntilItIsBack(long seed) {
         start(seed, 3);
         SimClient subscriber = persistent("subscriber", 1);
         subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
         SimClient publisher = clean("publisher", 2);
 
-        cluster.node(1).stopPlugin(20_000, true);
+        cluster.node(1).stopPlugin(true);
         until("the subscriber is disconnected", () -> !subscriber.hasSocket());
         publish(publisher, "t", "meanwhile");
         assertThat(attempt(subscriber, 1).isAccepted()).isFalse();
 
-        until("node 1 is back", () -> cluster.node(1).isReady() && incarnation(1) != null);
+        until("the plug-in has stopped", cluster.node(1)::isReady);
+        join(1);
         settle();
         assertThat(connect(subscriber, 1)).isTrue();
         expect(subscriber, "meanwhile");
