@@ -35,6 +35,16 @@ public interface StateMachine {
      */
     void restore(InputStream in) throws IOException;
 
+    /**
+     * Converts the image of a back-up into the first state of a new cluster, whose nodes may have other disks. It does not touch this
+     * state; any thread.
+     *
+     * @throws IOException if the image cannot be read or written
+     */
+    default void convertBackup(InputStream in, OutputStream out) throws IOException {
+        in.transferTo(out);
+    }
+
     /** Forgets everything: the state is as before the first command. */
     void reset();
 

@@ -287,6 +287,16 @@ public final class StateReplica implements StateMachine, StateLog {
         }
     }
 
+    /** A back-up has no queues: its sessions are to continue with their subscriptions, and not to be ended as lost. */
+    @Override
+    public void convertBackup(InputStream in, OutputStream out) throws IOException {
+        BrokerState backup = BrokerState.read(in, NOBODY);
+        backup.forgetStores();
+        try (StateImage image = backup.capture()) {
+            image.writeTo(out);
+        }
+    }
+
     @Override
     public void reset() {
         synchronized (lock) {

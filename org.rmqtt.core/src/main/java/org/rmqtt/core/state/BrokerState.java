@@ -285,4 +285,9 @@ public final class BrokerState {
     public Obligation pendingWill(String clientId) {
         return data.obligations.pendingWill(clientId);
     }
+
+    /** The next storage that each node announces is taken for the one that it has had; only before the state is in use. */
+    public void forgetStores() {
+        data.stores.clear();
+    }
 }

@@ -132,8 +132,8 @@ class CrashMomentsTest {
             life.subscribe();
             dying.forEach(id -> life.connect(TestClient.clean(id).withWill("t", id, qos), id.hashCode() & 1));
             life.broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
-            late.forEach(
-                    text -> life.broker.delayed().add(TestClient.message("t", text, qos, text.hashCode()), 0, null));
+            late.forEach(text ->
+                    life.broker.delayed().add(TestClient.message("t", text, qos, text.hashCode()), 0, null, () -> {}));
             life.broker.journal().leave(disk);
             disk.writeUntold();
         }

@@ -2,6 +2,9 @@ package org.rmqtt.core.log;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,6 +14,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
@@ -96,5 +100,24 @@ class StateReplicaTest {
     void whatALeaderHasSaidOfADeadNodeIsNotSaidAgainToTheNextLeader() {
         assertThat(timesSubmitted(new Command.NodeDown(new NodeRef(2, 5), 1000)))
                 .isEqualTo(1);
+    }
+
+    @Test
+    void aSessionOfABackupKeepsItsReplicasOnANodeWithAnotherDisk() throws IOException {
+        Command.NodeUp up = new Command.NodeUp(1, 1, 1, BrokerState.LEVEL, 0, 100);
+        Command.Claim claim = new Command.Claim(new Command.NodeRef(1, 1), "c", 1, false, 100, null, 10, 0);
+        List.of(up, new Command.SetLevel(BrokerState.LEVEL), up, claim)
+                .forEach(command -> replica.apply(entry(command), 0));
+        ByteArrayOutputStream backup = new ByteArrayOutputStream();
+        try (StateMachine.Image image = replica.capture()) {
+            image.writeTo(backup);
+        }
+        ByteArrayOutputStream first = new ByteArrayOutputStream();
+
+        replica.convertBackup(new ByteArrayInputStream(backup.toByteArray()), first);
+        replica.restore(new ByteArrayInputStream(first.toByteArray()));
+        replica.apply(entry(new Command.NodeUp(1, 2, 1, BrokerState.LEVEL, 0, 200)), 0);
+
+        assertThat(replica.client("c").inbox().copies()).containsExactly(1L);
     }
 }

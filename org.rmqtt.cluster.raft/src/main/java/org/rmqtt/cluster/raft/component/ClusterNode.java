@@ -107,7 +107,7 @@ public final class ClusterNode implements AutoCloseable {
         membership = new Membership(() -> this.settings, () -> node);
         health = new HealthWatch(() -> this.settings.health(), exit);
         requests = new OperatorRequests(
-                data, () -> new OperatorRequests.View(this.settings, identity, node), this::change);
+                data, () -> new OperatorRequests.View(this.settings, identity, node), this::change, machine);
         main.scheduleWithFixedDelay(this::guardedStep, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.server.GroupFolder;
 import org.rmqtt.cluster.raft.server.RaftNode;
@@ -38,6 +39,7 @@ final class OperatorRequests {
     private final Path answer;
     private final Supplier<View> view;
     private final Changer changer;
+    private final StateMachine machine;
     private final BlockingQueue<Download> download = new ArrayBlockingQueue<>(1);
     private Request open;
 
@@ -64,7 +66,8 @@ final class OperatorRequests {
         void change(Identity identity, boolean sameLog, Work work) throws IOException;
     }
 
-    OperatorRequests(Path data, Supplier<View> view, Changer changer) {
+    OperatorRequests(Path data, Supplier<View> view, Changer changer, StateMachine machine) {
+        this.machine = machine;
         file = data.resolve("cluster.request");
         answer = data.resolve("cluster.answer");
         this.view = view;
@@ -198,7 +201,7 @@ final class OperatorRequests {
         changer.change(
                 identity.in(fresh, Map.of(identity.nodeId(), identity.diskId())),
                 false,
-                () -> GroupFolder.seed(storage, fresh, backup));
+                () -> GroupFolder.seed(storage, fresh, backup, machine));
         return Optional.of("node " + identity.nodeId() + " alone is cluster " + fresh + " now, with the state of "
                 + backup + "; start the others with an empty storage.dir, and they join");
     }

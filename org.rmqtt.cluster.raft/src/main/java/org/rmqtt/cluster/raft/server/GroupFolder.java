@@ -12,6 +12,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.disk.Folders;
 import org.rmqtt.cluster.raft.snapshot.SnapshotFile;
@@ -66,13 +67,13 @@ public final class GroupFolder {
     }
 
     /** Makes the folder of a cluster that begins with the state of a back-up. */
-    public static void seed(Path storage, UUID cluster, Path backup) throws IOException {
+    public static void seed(Path storage, UUID cluster, Path backup, StateMachine machine) throws IOException {
         Path made = begin(storage, cluster);
         Files.createDirectories(made.resolve("current"));
         Files.createDirectories(made.resolve("sm"));
         // what Ratis writes for a server that has not voted; without it it would empty the folder
         write(made.resolve("current/raft-meta"), "term=0\nvotedFor=\n".getBytes(UTF_8));
-        SnapshotFile.copy(backup, made.resolve("sm/snapshot.0_0"));
+        SnapshotFile.convertBackup(backup, made.resolve("sm/snapshot.0_0"), machine);
         finish(storage, made, cluster);
     }
 

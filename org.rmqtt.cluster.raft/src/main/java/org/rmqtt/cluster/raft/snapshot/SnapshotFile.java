@@ -33,6 +33,19 @@ public final class SnapshotFile {
     /** Writes beside, syncs, and renames: the file is there as a whole or not at all, and its check sum before it. */
     static void write(Disk disk, Path file, Path temporary, Compression compression, StateMachine.Image image)
             throws IOException {
+        writeContent(disk, file, temporary, compression, image::writeTo);
+    }
+
+    private interface Source {
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    private interface Sink {
+        void read(Compression compression, InputStream in) throws IOException;
+    }
+
+    private static void writeContent(Disk disk, Path file, Path temporary, Compression compression, Source image)
+            throws IOException {
         MessageDigest digest = MD5FileUtil.newMD5();
         try (OutputStream bytes = disk.write(temporary)) {
             OutputStream out = new BufferedOutputStream(new Digesting(bytes, digest), 1 << 16);
@@ -108,6 +121,23 @@ public final class SnapshotFile {
 
     /** Checks the sum, then hands the state over. */
     static void read(Path file, StateMachine into) throws IOException {
+        readContent(file, (compression, in) -> into.restore(in));
+    }
+
+    /**
+     * Makes the first snapshot of a new cluster from a back-up.
+     *
+     * @throws IOException also if the sum is wrong
+     */
+    public static void convertBackup(Path backup, Path target, StateMachine machine) throws IOException {
+        Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
+        readContent(
+                backup,
+                (compression, in) ->
+                        writeContent(Disk.REAL, target, temporary, compression, out -> machine.convertBackup(in, out)));
+    }
+
+    private static void readContent(Path file, Sink sink) throws IOException {
         check(file);
         try (InputStream disk = new BufferedInputStream(Files.newInputStream(file), 1 << 16)) {
             DataInputStream header = new DataInputStream(disk);
@@ -118,8 +148,9 @@ public final class SnapshotFile {
             if (version != VERSION) {
                 throw new NewerReleaseException("its format is " + version + "; a newer release wrote it");
             }
-            try (InputStream in = Compression.of(header.readUTF()).read(disk)) {
-                into.restore(in);
+            Compression compression = Compression.of(header.readUTF());
+            try (InputStream in = compression.read(disk)) {
+                sink.read(compression, in);
             }
         }
     }
