@@ -77,8 +77,8 @@ public interface StateMachine {
         return 0;
     }
 
-    /** The clock by which a leader stamps commands for {@link #apply}; it may differ from the machine's. Any thread. */
-    default long currentTimeMillis() {
+    /** The time with which a leader stamps commands for {@link #apply}; 0 if it cannot vouch for any. Any thread. */
+    default long stampMillis() {
         return System.currentTimeMillis();
     }
 

@@ -36,16 +36,37 @@ class SettingsTest {
     @Test
     void theCoreGetsTheKeysThatConcernIt() {
         keys.putAll(Map.of(
-                "node__down__timeout", "2s",
-                "on__isolation", "close",
-                "raft_grpc__timeout", "3s",
-                "try__lock__timeout", "4s",
-                "node__grpc__batch__size", 5,
-                "node__grpc__client__concurrency__limit", 6));
+                "node__down__timeout",
+                "2s",
+                "on__isolation",
+                "close",
+                "on__stop",
+                "drain",
+                "replicas",
+                4,
+                "min__replicas",
+                3,
+                "raft_grpc__timeout",
+                "3s",
+                "try__lock__timeout",
+                "4s",
+                "node__grpc__batch__size",
+                5,
+                "node__grpc__client__concurrency__limit",
+                6));
 
         assertThat(SettingsReader.terms(Member.config(keys)))
                 .isEqualTo(new ClusterTerms(
-                        Duration.ofSeconds(2), true, true, Duration.ofSeconds(3), Duration.ofSeconds(4), 5, 6));
+                        Duration.ofSeconds(2),
+                        true,
+                        true,
+                        Duration.ofSeconds(3),
+                        Duration.ofSeconds(4),
+                        5,
+                        6,
+                        4,
+                        3,
+                        true));
     }
 
     @ParameterizedTest
@@ -53,6 +74,8 @@ class SettingsTest {
         "worker__threads, 0, worker_threads",
         "message__type, 70000, message_type",
         "leader__id, 9, leader_id",
+        "replicas, 1, replicas",
+        "min__replicas, 3, min_replicas",
         "raft_election__tick, 1, raft.election_tick",
         "raft_heartbeat__tick, 10, raft.heartbeat_tick",
         "raft_max__election__tick, 3, raft.max_election_tick",

@@ -42,6 +42,7 @@ final class Witnesses {
         StorageIdentity.Version known = storage.witnessed(node);
         return WitnessProto.newBuilder()
                 .setWallMillis(clock.wallMillis())
+                .setClusterMillis(clock.agreedMillis())
                 .setStore(known.store())
                 .setStoreVersion(known.version())
                 .build()
@@ -85,6 +86,7 @@ final class Witnesses {
     private void learn(long node, byte[] answer) {
         try {
             WitnessProto witness = answer == null ? WitnessProto.getDefaultInstance() : WitnessProto.parseFrom(answer);
+            clock.adopt(witness.getClusterMillis());
             clock.observe(node, witness.getWallMillis());
             storage.compare(node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion()));
         } catch (InvalidProtocolBufferException e) {

@@ -16,31 +16,27 @@ import java.util.stream.LongStream;
 public final class ClusterClock implements Environment {
     private static final long TOLERANCE_MILLIS = 1000;
 
-    /** A delayed heartbeat looks like a clock that was set back; that is believed only when it lasts. */
-    private static final long SET_BACK_MILLIS = 500;
-
+    /** Delayed heartbeats can look like a majority that has jumped; a step of the median is followed only when it lasts so long. */
     private static final long LASTING_MILLIS = 3000;
 
-    /** Clocks drift, so that of a node that has been silent for so long no longer counts. */
-    private static final long FORGET_MILLIS = 600_000;
+    /** A node that has been silent for so long votes for no change. */
+    private static final long FRESH_MILLIS = 2000;
 
+    private static final long FORGET_MILLIS = 600_000;
     private static final long NONE = Long.MIN_VALUE;
 
     private final Environment base;
 
-    /** Guarded by this. */
-    private final Map<Long, Peer> peers = new HashMap<>();
-
     /** The median minus the monotonic clock. */
     private volatile long agreed = NONE;
 
-    /**
-     * What is known of another node's clock; times are monotonic.
-     *
-     * @param offset that clock minus the monotonic one
-     * @param lowSince since when it has seemed to be set back, or {@link #NONE}
-     */
-    private record Peer(long offset, long heard, long lowSince) {}
+    // guarded by this; times are monotonic
+    private final Map<Long, Peer> peers = new HashMap<>();
+    private long firstHeard;
+    private long steppingSince = NONE;
+
+    /** Another node's clock minus the monotonic one, and when that was heard. */
+    private record Peer(long offset, long heard) {}
 
     /** Uses the clock of {@code base} until another one is known. */
     public ClusterClock(Environment base) {
@@ -56,31 +52,53 @@ public final class ClusterClock implements Environment {
         return base.nanoTime() / 1_000_000;
     }
 
+    /** The time, or 0 while no other node's clock is known. */
+    public long agreedMillis() {
+        return agreed == NONE ? 0 : currentTimeMillis();
+    }
+
+    /** Begins with another node's {@link #agreedMillis}, unless a time is agreed here already. */
+    public synchronized void adopt(long agreedMillis) {
+        if (agreed == NONE && agreedMillis != 0) {
+            firstHeard = monotonicMillis();
+            agreed = agreedMillis - firstHeard;
+        }
+    }
+
     /** Another node has said what its wall clock shows; 0 if it has not. */
     public synchronized void observe(long node, long itsMillis) {
         if (itsMillis == 0) {
             return;
         }
         long now = monotonicMillis();
-        Peer known = peers.get(node);
-        long lowSince = known == null || known.lowSince() == NONE ? now : known.lowSince();
-        boolean mayBeDelayed =
-                known != null && itsMillis - now < known.offset() - SET_BACK_MILLIS && now - lowSince < LASTING_MILLIS;
-        peers.put(node, mayBeDelayed ? new Peer(known.offset(), now, lowSince) : new Peer(itsMillis - now, now, NONE));
+        long own = wallMillis() - now;
+        if (agreed == NONE) {
+            agreed = own;
+            firstHeard = now;
+        }
+        peers.put(node, new Peer(itsMillis - now, now));
         peers.values().removeIf(peer -> now - peer.heard() > FORGET_MILLIS);
-        agreed = median(wallMillis() - now);
+        LongStream votes =
+                peers.values().stream().mapToLong(peer -> now - peer.heard() <= FRESH_MILLIS ? peer.offset() : agreed);
+        long[] offsets = LongStream.concat(LongStream.of(own), votes).sorted().toArray();
+        long median = median(offsets);
+        steppingSince = steppingSince == NONE ? now : steppingSince;
+        boolean isUnanimous = offsets[offsets.length - 1] - offsets[0] <= TOLERANCE_MILLIS;
+        boolean hasJustBegun = now - firstHeard < FRESH_MILLIS;
+        if (isUnanimous
+                || hasJustBegun
+                || Math.abs(median - agreed) <= TOLERANCE_MILLIS
+                || now - steppingSince >= LASTING_MILLIS) {
+            agreed = median;
+            steppingSince = NONE;
+        }
     }
 
     /** Of two in the middle, the one that changes less. */
-    private long median(long own) {
-        long[] offsets = LongStream.concat(
-                        LongStream.of(own), peers.values().stream().mapToLong(Peer::offset))
-                .sorted()
-                .toArray();
-        long lower = offsets[(offsets.length - 1) / 2];
-        long upper = offsets[offsets.length / 2];
-        long before = agreed == NONE ? own : agreed;
-        return Math.abs(lower - before) <= Math.abs(upper - before) ? lower : upper;
+    private long median(long[] sorted) {
+        long lower = sorted[(sorted.length - 1) / 2];
+        long upper = sorted[sorted.length / 2];
+        return Math.abs(lower - agreed) <= Math.abs(upper - agreed) ? lower : upper;
     }
 
     /** The node is alone again. */

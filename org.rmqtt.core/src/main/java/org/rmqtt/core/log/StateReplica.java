@@ -19,6 +19,7 @@ import java.util.function.Function;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
@@ -338,8 +339,8 @@ public final class StateReplica implements StateMachine, StateLog {
     }
 
     @Override
-    public long currentTimeMillis() {
-        return env.currentTimeMillis();
+    public long stampMillis() {
+        return env instanceof ClusterClock clock ? clock.agreedMillis() : env.currentTimeMillis();
     }
 
     @Override

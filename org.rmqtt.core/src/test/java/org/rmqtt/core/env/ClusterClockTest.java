@@ -16,6 +16,13 @@ class ClusterClockTest {
             new Class<?>[] {Environment.class},
             (proxy, method, arguments) -> method.getName().equals("nanoTime") ? now * 1_000_000 : now + ownError));
 
+    /** Nodes 2 and 3 have had right clocks for a while. */
+    private void settle() {
+        for (int i = 0; i < 3; i++) {
+            beat(0, 0);
+        }
+    }
+
     /** A second passes, in which nodes 2, 3 and so on send heartbeats with these errors. */
     private void beat(long... errors) {
         now += 1000;
@@ -66,8 +73,19 @@ class ClusterClockTest {
     }
 
     @Test
+    void aNodeThatStartsWithAWrongClockFollowsOneThatKnowsTheTimeOfTheCluster() {
+        ownError = HOUR;
+        assertThat(clock.agreedMillis()).isZero();
+
+        clock.adopt(now);
+        beat(0);
+
+        assertThat(clock.agreedMillis()).isEqualTo(now);
+    }
+
+    @Test
     void delayedHeartbeatsDoNotSetTheClockBackButAMajorityDoes() {
-        beat(0, 0);
+        settle();
         beat(-HOUR, -HOUR);
         assertThat(error()).isZero();
         beat(0, 0);
@@ -76,5 +94,26 @@ class ClusterClockTest {
             beat(-HOUR, -HOUR);
         }
         assertThat(error()).isEqualTo(-HOUR);
+    }
+
+    @Test
+    void theWrongClockOfASilentNodeMakesNoMajority() {
+        settle();
+        beat(0, HOUR);
+        ownError = HOUR;
+
+        for (int i = 0; i < 10; i++) {
+            beat(0);
+            assertThat(error()).isZero();
+        }
+    }
+
+    @Test
+    void aStepOfAllClocksIsFollowedAtOnce() {
+        settle();
+        ownError = HOUR;
+        beat(HOUR, HOUR);
+
+        assertThat(error()).isEqualTo(HOUR);
     }
 }

@@ -119,11 +119,18 @@ class BridgedClusterIT {
         far.process.terminate();
         Numbers.publish(
                 nodes.port(runner), "apart", 1, Numbers.texts(0, 600), () -> api.call("PUT", raft + "unload", null));
+        Bridged.await(
+                api, Bridged.path("ingress-mqtt/all"), answer -> answer.text().contains("\"state\":\"standby\""));
+        Bridged.await(
+                api,
+                "/health/ready",
+                answer -> answer.status() == 503 && answer.text().contains("has left it"));
         Numbers.publish(nodes.port(runner % 3 + 1), "apart", 1, Numbers.texts(600, 1200), () -> {});
         nodes.mark(runner);
         Numbers.publish(
                 nodes.port(runner), "apart", 1, Numbers.texts(1200, 1800), () -> api.call("PUT", raft + "load", null));
         nodes.awaitMember(runner);
+        Bridged.await(api, "/health/ready", answer -> answer.status() == 200);
         far.start();
         assertThat(Numbers.collected(far.port(), "apart", 1800)).containsAll(Numbers.texts(0, 1800));
         Bridged.await(

@@ -203,7 +203,8 @@ class ClusterTroubleIT {
         try (Client one = Client.clean("cut-one", nodes.port(1));
                 Client two = Client.durable("cut-two", nodes.port(2));
                 Client three = Client.durable("cut-three", nodes.port(3))) {
-            one.subscribe("cut/#", 1);
+            // with QoS 1 it would be disconnected, for the messages that it misses
+            one.subscribe("cut/#", 0);
             three.subscribe("cut/#", 1);
             for (int other = 2; other <= 3; other++) {
                 nodes.links().messages(1, other, Mode.CUT);

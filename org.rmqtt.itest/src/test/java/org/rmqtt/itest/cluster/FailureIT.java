@@ -170,9 +170,11 @@ class FailureIT {
     void aNodeThatStoodStillIsDeclaredDownAndComesBackWithItsClients() throws Exception {
         try (Client still = Client.durable("still", nodes.port(2));
                 Client cleanOne = Client.clean("still-clean", nodes.port(2));
+                Client reliable = Client.clean("still-reliable", nodes.port(2));
                 Client publisher = Client.clean("publisher", nodes.port(1))) {
             still.subscribe("still/#", 1);
-            cleanOne.subscribe("still/#", 1);
+            cleanOne.subscribe("still/#", 0);
+            reliable.subscribe("still/#", 1);
             nodes.signal(2, "STOP");
             for (int i = 0; i < 50; i++) {
                 publisher.publish("still/t", "" + i, 1);
@@ -203,6 +205,8 @@ class FailureIT {
             assertThat(got)
                     .containsAll(
                             IntStream.range(0, 50).mapToObj(i -> "still/t=" + i).toList());
+            // nobody has stored the messages for a clean session, and that is how its client learns of it
+            reliable.awaitDisconnected();
             // the publisher's node may come to know of this one's return a moment later
             publisher.publishUntil(cleanOne, "still/t", "again");
             assertThat(cleanOne.stayedConnected()).isTrue();

@@ -305,7 +305,7 @@ public final class SimLog {
             sentMillis = scheduler.millis();
             scheduler.after(network.latency(), () -> {
                 if (target == leader && network.isLogOpen(id, target.id) && target.isUp()) {
-                    batch.takenMillis = target.machine.currentTimeMillis();
+                    batch.takenMillis = target.machine.stampMillis();
                     uncommitted.add(batch);
                     scheduler.after(2 * network.latency() + Scheduler.MILLIS, SimLog.this::commit);
                 }

@@ -125,7 +125,7 @@ final class LogStateMachine extends BaseStateMachine {
     @Override
     public TransactionContext startTransaction(RaftClientRequest request) {
         ByteString stamp =
-                UnsafeByteOperations.unsafeWrap(Batch.stamp(replica.machine().currentTimeMillis()));
+                UnsafeByteOperations.unsafeWrap(Batch.stamp(replica.machine().stampMillis()));
         TransactionContext transaction = TransactionContext.newBuilder()
                 .setStateMachine(this)
                 .setClientRequest(request)
