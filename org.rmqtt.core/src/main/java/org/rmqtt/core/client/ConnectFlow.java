@@ -65,6 +65,7 @@ final class ConnectFlow {
     private volatile int generation;
     private boolean closed;
     private boolean claimedAgain;
+    private boolean wasLeftBehind;
     private boolean settled;
     private int willBytes;
 
@@ -247,9 +248,8 @@ final class ConnectFlow {
             return;
         }
         SessionServices services = client.context().services();
-        if (!connect.cleanStart()
-                && services.cluster().isLeftBehind(info.clientId())
-                && services.registry().get(info.clientId()) == null) {
+        wasLeftBehind = services.cluster().isLeftBehind(info.clientId());
+        if (!connect.cleanStart() && wasLeftBehind && services.registry().get(info.clientId()) == null) {
             refuse(LEFT_BEHIND);
             return;
         }
@@ -391,15 +391,18 @@ final class ConnectFlow {
             }
             return;
         }
+        if (!connect.cleanStart() && !wasLeftBehind && services().cluster().isLeftBehind(info.clientId())) {
+            // the node has left its cluster meanwhile: an empty session here would replace the real one when it joins
+            // again
+            abandon(0);
+            if (!claimed.isOnline()) {
+                claimed.discard();
+            }
+            refuse(LEFT_BEHIND);
+            return;
+        }
         if (services().log().generation() != generation) {
             // the log was exchanged while the claim was on its way
-            if (!connect.cleanStart()
-                    && !claim.sessionPresent()
-                    && services().cluster().isLeftBehind(info.clientId())) {
-                abandon(0);
-                refuse(LEFT_BEHIND);
-                return;
-            }
             if (Math.max(claim.epoch(), services().node().incarnation()) < BrokerState.FIRST_STANDALONE_INDEX) {
                 // the node was declared down meanwhile, and the cluster has published the will
                 will = null;

@@ -104,6 +104,9 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     private volatile boolean isProcessEnding;
 
+    /** Set before the node is {@link Membership#WAITING}, which it becomes only after the current attempt to join. */
+    private volatile boolean isToWait;
+
     /** Whether the node has left a cluster, and has not joined again. */
     private volatile boolean hasLeft;
 
@@ -260,6 +263,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         parts.side().setInboxes(inboxes);
         parts.log().open(replica, ref);
         hasLeft = false;
+        isToWait = false;
         if (!isProcessEnding) {
             clientsFinished = null;
             parts.admitClients().run();
@@ -519,7 +523,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** A node that has lost its place in the cluster, or is to have one from its start, refuses new clients. */
     private void openGate() {
-        if (membership == Membership.STANDALONE) {
+        if (membership == Membership.STANDALONE && !isToWait) {
             standalone.open();
         } else {
             parts.log().open(RefusingLog.INSTANCE, parts.log().node());
@@ -573,7 +577,8 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
      * @param waits false when the plug-in has been stopped, so that the node is to go on alone
      */
     public void waitForCluster(boolean waits) {
-        operations.submit(() -> {
+        isToWait = waits && !isMember();
+        CompletableFuture<Void> done = operations.submit(() -> {
             if (waits && membership == Membership.STANDALONE) {
                 LOG.warn("the cluster is not there yet: clients are refused until it is");
                 moveTo(Membership.WAITING);
@@ -587,6 +592,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
             }
             return Operations.DONE;
         });
+        if (waits) {
+            // the caller opens the listeners next. What takes longer is an attempt to join, which holds clients back
+            // too
+            parts.env().await(done, RETRY_MILLIS);
+        }
     }
 
     private CompletableFuture<Void> leave(boolean drain) {

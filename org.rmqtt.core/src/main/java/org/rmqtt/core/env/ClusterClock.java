@@ -30,9 +30,11 @@ public final class ClusterClock implements Environment {
     /** The median minus the monotonic clock. */
     private volatile long agreed = NONE;
 
+    private volatile long firstHeard;
+
     // guarded by this; times are monotonic
     private final Map<Long, Peer> peers = new HashMap<>();
-    private long firstHeard;
+
     private long steppingSince = NONE;
 
     /** Another node's clock minus the monotonic one, and when that was heard. */
@@ -52,9 +54,9 @@ public final class ClusterClock implements Environment {
         return base.nanoTime() / 1_000_000;
     }
 
-    /** The time, or 0 while no other node's clock is known. */
+    /** The time; 0 until other nodes' clocks have been known for a moment. */
     public long agreedMillis() {
-        return agreed == NONE ? 0 : currentTimeMillis();
+        return agreed == NONE || monotonicMillis() - firstHeard < FRESH_MILLIS ? 0 : currentTimeMillis();
     }
 
     /** Begins with another node's {@link #agreedMillis}, unless a time is agreed here already. */

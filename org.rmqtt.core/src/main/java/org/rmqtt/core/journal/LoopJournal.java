@@ -149,10 +149,10 @@ public final class LoopJournal {
         ageOnce();
     }
 
-    /** The same as {@link #whenKept}, for what clients were waited for, too. */
+    /** The same as {@link #whenKept}, for everything: the journal gets it even if the group before is stuck. */
     public void whenAllKept(Runnable action) {
         assert loop.isInside();
-        hasten();
+        appendAll();
         whenKept(action);
     }
 

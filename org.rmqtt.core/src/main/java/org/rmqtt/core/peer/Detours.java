@@ -141,6 +141,11 @@ final class Detours implements PeerListener {
         }
     }
 
+    /** With each answered probe, since the listener may have missed the opening of a lane while a detour was in use. */
+    private void tellAnswering(long node) {
+        listener.onReady(node, PeerHub.HEARTBEAT_LANE, false);
+    }
+
     private void tellReady(long node, boolean opened) {
         lanes.forEach(lane -> listener.onReady(node, lane, opened));
     }
@@ -214,6 +219,7 @@ final class Detours implements PeerListener {
         }
         answeredDirectly(fromNode);
         if (frame.length < HEADER_BYTES) {
+            tellAnswering(fromNode);
             return;
         }
         if (frame[0] == PASS_ON) {
@@ -223,6 +229,8 @@ final class Detours implements PeerListener {
         answeredThrough(fromNode, nodeOf(frame));
         if (laneOf(frame) != LANE) {
             listener.onReply(nodeOf(frame), laneOf(frame), frameOf(frame));
+        } else if (way(nodeOf(frame)).via.get() == fromNode) {
+            tellAnswering(nodeOf(frame));
         }
     }
 

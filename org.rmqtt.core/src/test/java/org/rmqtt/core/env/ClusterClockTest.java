@@ -79,6 +79,7 @@ class ClusterClockTest {
 
         clock.adopt(now);
         beat(0);
+        beat(0);
 
         assertThat(clock.agreedMillis()).isEqualTo(now);
     }

@@ -209,6 +209,7 @@ public final class SimLog {
         private long sentMillis;
         private boolean isStopped;
         private boolean isHeld;
+        private boolean isApplying;
 
         Server(long id, SimProcess process, StateMachine machine, int applied) {
             this.id = id;
@@ -222,6 +223,11 @@ public final class SimLog {
 
         private boolean isUp() {
             return !isStopped && process.isRunning();
+        }
+
+        /** Whether the applier is blocked inside an entry; it cannot continue before whoever asks has returned. */
+        boolean isApplying() {
+            return isApplying;
         }
 
         SimExecutor applier() {
@@ -321,7 +327,9 @@ public final class SimLog {
                 applier.execute(() -> {
                     if (!isStopped) {
                         applied++;
+                        isApplying = true;
                         apply(batch, machine);
+                        isApplying = false;
                     }
                 });
             }

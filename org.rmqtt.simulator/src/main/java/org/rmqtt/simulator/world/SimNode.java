@@ -246,7 +246,7 @@ public final class SimNode {
     /** The cluster plug-in is stopped for so long. Unless the node drains, it goes on alone with its connected clients. */
     public void stopPlugin(long millis, boolean drains) {
         change(current -> {
-            if (current.server != null) {
+            if (current.server != null && !current.server.isApplying()) {
                 current.broker.cluster().unsetLog(current.server, drains);
                 current.stopPlugin();
                 current.process.await(new CompletableFuture<>(), millis);

@@ -76,6 +76,25 @@ class PartialFaultsTest extends ClusterScenario {
     }
 
     @Seeded
+    void aNodeThatRestartsBehindADetourBecomesAReplicaAgain(long seed) {
+        SimCluster.Settings usual = SimCluster.Settings.of(3);
+        create(seed, new SimCluster.Settings(3, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), 3))
+                .start();
+        persistent("client", 1);
+        Runnable heal = cluster.network().cutLanes(1, 3);
+        until("there is a detour", () -> broker(1).cluster().hub().detours() == 1);
+
+        cluster.node(3).losePower();
+        heal.run();
+        cluster.scheduler().runFor(300 * seed);
+        cluster.start();
+        cluster.scheduler().runFor(10_000);
+
+        assertThat(broker(1).cluster().hub().hears(3)).isTrue();
+        assertThat(cluster.log().state().client("client").inbox().copies()).hasSize(3);
+    }
+
+    @Seeded
     void aSessionThatWaitsForLostNodesDelaysOnlyItsOwnPublishers(long seed) {
         start(seed, 5);
         SimClient stuck = persistent("stuck", 1);

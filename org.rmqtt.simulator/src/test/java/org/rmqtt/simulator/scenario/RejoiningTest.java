@@ -51,6 +51,43 @@ class RejoiningTest extends ClusterScenario {
         expect(subscriber, "together", "alone", "together again");
     }
 
+    @Seeded
+    void connectsThatADrainOvertakesLeaveNoEmptySessionBehind(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        SimClient subscriber = persistent("subscriber", 1);
+        subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+        subscriber.disconnect();
+        publish(clean("publisher", 1), "t", "queued");
+        List.of(2L, 3L).forEach(node -> cluster.node(node).kill());
+        for (int i = 0; i < 2; i++) {
+            subscriber.connect(cluster.node(1), i);
+            cluster.scheduler().runFor(200);
+        }
+
+        cluster.node(1).stopPlugin(true);
+        until("the plug-in has stopped", cluster.node(1)::isReady);
+        cluster.node(1).startPlugin();
+        cluster.start();
+        settle();
+
+        assertThat(connect(subscriber, 2)).isTrue();
+        expect(subscriber, "queued");
+    }
+
+    @Seeded
+    void aNodeWhoseFirstAttemptToJoinFailsServesNobodyAlone(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        SimNode node = cluster.node(1);
+        node.kill();
+        node.start();
+        until("its log has started", () -> node.applier() != null);
+        cluster.log().setHeld(1, true);
+        until("it has opened its listeners", node::isReady);
+
+        assertThat(attempt(new SimClient(cluster, "early", false), 1).isAccepted())
+                .isFalse();
+    }
+
     private void joinTogether() {
         cluster.nodes().forEach(SimNode::startPlugin);
         until("all nodes are members", () -> cluster.nodes().stream()

@@ -24,4 +24,27 @@ class SingleNodeTest extends ClusterScenario {
         assertThat(connect(subscriber, 1)).isTrue();
         expect(subscriber, device.willText(0));
     }
+
+    @Seeded
+    void aWillOutlivesAShutdownWhileTheDiskIsFull(long seed) {
+        create(seed, SimCluster.Settings.of(1)).start();
+        SimClient away = persistent("away", 1);
+        subscribe(away, "#", QoS.EXACTLY_ONCE);
+        away.disconnect();
+        SimClient mortal = new SimClient(cluster, "mortal", true).withWill(QoS.EXACTLY_ONCE);
+        connect(mortal, 1);
+        SimNode node = cluster.node(1);
+        node.disk().setFull(true);
+        mortal.publish("t", "stuck", QoS.AT_LEAST_ONCE);
+        settle();
+        mortal.drop(true);
+        settle();
+
+        cluster.scheduler().afterMillis(3990, () -> node.disk().setFull(false));
+        terminate(1);
+        cluster.start();
+
+        connect(away, 1);
+        expect(away, "stuck", mortal.willText(0));
+    }
 }
