@@ -461,6 +461,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
     public void finish() {
         isProcessEnding = true;
+        replicas().identity().processEnds();
         if (member != null) {
             await(this::finishOnce, FINISH_MILLIS);
         }

@@ -361,7 +361,7 @@ public final class ReplicaStore {
                 .forEach(client -> known.put(client.inbox().id(), client));
         for (long inbox : List.copyOf(places.keySet())) {
             ClientRecord client = known.get(inbox);
-            if (client == null || client.inbox().isDroppedBy(ownNode)) {
+            if (client == null || client.inbox().isDroppedBy(ownNode) && !isOfTerm(client.inbox())) {
                 forget(inbox);
             }
         }
@@ -369,5 +369,15 @@ public final class ReplicaStore {
         known.values().stream()
                 .filter(client -> client.inbox().id() > own.incarnation())
                 .forEach(client -> begin(client, ownNode));
+    }
+
+    /** Whether the current primary has sent the replica: it may be about to name this node, and would not learn of a drop. */
+    private boolean isOfTerm(InboxPlace now) {
+        boolean[] is = new boolean[1];
+        places.computeIfPresent(now.id(), (id, place) -> {
+            is[0] = Stream.of(place.held, place.incoming).anyMatch(each -> each != null && each.term == now.term());
+            return place;
+        });
+        return is[0];
     }
 }

@@ -45,6 +45,7 @@ public final class StorageIdentity {
     private long losses;
 
     private boolean isAnnounced;
+    private boolean isProcessEnding;
     private boolean hasWitnessedMore;
     private volatile boolean isSuspect;
 
@@ -130,9 +131,14 @@ public final class StorageIdentity {
         write(false);
     }
 
+    /** The process will not outlive its journal, even if it has not left its cluster in time. */
+    public synchronized void processEnds() {
+        isProcessEnding = true;
+    }
+
     /** The journal is about to go; {@code isReplica} if the node goes on confirming changes. */
     public synchronized void detach(boolean isReplica) {
-        if (isReplica) {
+        if (isReplica && !isProcessEnding) {
             write(true);
         }
         journal = null;
