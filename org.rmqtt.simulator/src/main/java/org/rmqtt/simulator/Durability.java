@@ -19,7 +19,7 @@ import org.rmqtt.simulator.world.SimCluster;
 
 /**
  * Checks what the histories seldom show, since only crashes at the right moment would turn it into a loss: that each acknowledged
- * message is on two disks (one on a single node) unless its persistent subscribers have it, and that followers hold what they have confirmed.
+ * message is on {@code min_replicas} disks unless its persistent subscribers have it, and that followers hold what they have confirmed.
  */
 final class Durability {
     private static final long COMPARE_MILLIS = 200;
@@ -53,7 +53,7 @@ final class Durability {
     private void check(Published message) {
         cluster.nodes().forEach(node -> node.disk().settle());
         int disks = synced.getOrDefault(message.text(), Set.of()).size();
-        if (disks < Math.min(2, cluster.nodes().size())) {
+        if (disks < cluster.settings().policy().minReplicas()) {
             new History(clients).stillAwaiting(message).ifPresent(subscriber -> {
                 throw new AssertionError("not durable: '" + message.text() + "' was acknowledged on " + disks
                         + " disks, before " + subscriber.id() + " had it");

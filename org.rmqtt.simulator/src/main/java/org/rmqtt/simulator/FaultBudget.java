@@ -29,7 +29,9 @@ final class FaultBudget {
 
     /** Whether a node may lose its disk, or go on without it; if so, no other may until that is repaired. */
     boolean takeDisk(SimNode node) {
-        boolean isRedundant = cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() > 1);
+        boolean isRedundant = cluster.settings().policy().minReplicas()
+                        >= Math.min(2, cluster.nodes().size())
+                && cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() > 1);
         if (!node.isReady() || !isRedundant || !isDiskRepaired.getAsBoolean()) {
             return false;
         }

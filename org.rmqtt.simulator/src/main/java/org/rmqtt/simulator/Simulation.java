@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -33,6 +34,9 @@ public final class Simulation {
 
     /** Late duplicates get this long to arrive. */
     private static final long GRACE_MILLIS = 3000;
+
+    private static final List<ReplicaPolicy> POLICIES =
+            List.of(ReplicaPolicy.DEFAULT, ReplicaPolicy.DEFAULT, new ReplicaPolicy(3, 2), new ReplicaPolicy(2, 1));
 
     private final Dice dice;
     private final SimCluster cluster;
@@ -73,7 +77,7 @@ public final class Simulation {
                 Duration.ofMillis(dice.pick(List.of(2000, 5000))),
                 dice.oneIn(4) ? 512 << 10 : 64 << 20,
                 dice.oneIn(3) ? 32 << 20 : 256 << 20,
-                nodes > 1 && dice.oneIn(4) ? 3 : 2);
+                dice.pick(POLICIES).forMembers(nodes));
         this.cluster = new SimCluster(dice.next(), settings);
         this.scheduler = cluster.scheduler();
         scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
@@ -297,7 +301,8 @@ public final class Simulation {
             return Optional.of("not a member: a node has not joined the cluster again");
         }
         return cluster.log().state().copies().keySet().stream()
-                        .allMatch(nodes -> nodes.size() == cluster.settings().replicas())
+                        .allMatch(nodes ->
+                                nodes.size() == cluster.settings().policy().replicas())
                 ? Optional.empty()
                 : Optional.of("replicas: a session has too few or too many");
     }

@@ -26,7 +26,6 @@ import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.Backlog;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.LoopDelivery;
-import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
@@ -34,7 +33,6 @@ import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.feed.Feeds;
-import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ObligationRunner;
@@ -215,10 +213,8 @@ public final class Broker implements AutoCloseable {
     }
 
     private void publishDelayed(Message message, Runnable whenAccepted) {
-        // any number of later ones may have overtaken it
-        Message alone =
-                MessageHeader.isOnce(message) ? message.withNumber(MessageNumbers.inOwnRow(message.number())) : message;
-        Ticket ticket = contexts.get(0).route(alone, 0).ticket();
+        Ticket ticket =
+                contexts.get(0).route(DelayedMessages.asPublished(message), 0).ticket();
         if (ticket == null) {
             whenAccepted.run();
         } else {

@@ -199,7 +199,9 @@ final class PublishFlow {
         }
         if (message != null && number != 0) {
             // an earlier connection has brought it, and nobody knows any more who has received it
-            routeNow(message.withNumber(number), QoS.EXACTLY_ONCE, packetId, true);
+            Message again = message.withNumber(number);
+            boolean isDelayed = delaySeconds != NOW && session.isReplicated();
+            routeNow(isDelayed ? DelayedMessages.asPublished(again) : again, QoS.EXACTLY_ONCE, packetId, true);
         } else {
             // a delayed message is accepted before it is written
             acknowledge(
@@ -471,7 +473,7 @@ final class PublishFlow {
         if (session.isReplicated()) {
             inOrder(message, qos, packetId, () -> {
                 if (!holdBack(message, qos, packetId, seconds)) {
-                    routeNow(message, qos, packetId);
+                    routeNow(DelayedMessages.asPublished(message), qos, packetId);
                 }
             });
         } else if (!holdBack(message, qos, packetId, seconds)) {

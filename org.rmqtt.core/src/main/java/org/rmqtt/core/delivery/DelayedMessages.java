@@ -14,6 +14,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -124,6 +125,14 @@ public final class DelayedMessages {
     /** Sets where messages are stored in a cluster; before the first one. */
     public void replicateTo(Replicas newReplicas) {
         replicas = newReplicas;
+    }
+
+    /**
+     * A delayed message with the number under which it is routed: in a sequence of its own, since any number of later ones may have
+     * overtaken it. One that is over the limit gets the same number, because its repeat may wait.
+     */
+    public static Message asPublished(Message message) {
+        return MessageHeader.isOnce(message) ? message.withNumber(MessageNumbers.inOwnRow(message.number())) : message;
     }
 
     /** How many wait. */

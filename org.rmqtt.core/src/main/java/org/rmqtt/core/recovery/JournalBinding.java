@@ -64,7 +64,7 @@ public final class JournalBinding {
         })) {
             scanned.recover((number, bytes) -> {
                 KeptProto record = parse(number, bytes);
-                if (record != null && record.getLeftBy() == process) {
+                if (record != null && isOfThisProcess(record)) {
                     records[1]++;
                 } else if (record != null) {
                     taking.add(number, record);
@@ -89,6 +89,12 @@ public final class JournalBinding {
         }
         current = journal;
         LOG.info("{} records were kept by the process before", records[1] > 0 ? 0 : records[0]);
+    }
+
+    /** A full disk may have kept this process from saying that it has left. */
+    private boolean isOfThisProcess(KeptProto record) {
+        return record.getLeftBy() == process
+                || hasLeft && record.hasStorage() && parts.stream().anyMatch(part -> part.hasWritten(record));
     }
 
     private boolean isTaken(long number, KeptProto record) {

@@ -76,6 +76,11 @@ public final class PersistentInboxes implements PersistentPart {
     }
 
     @Override
+    public boolean hasWritten(KeptProto record) {
+        return replicas.identity().isOwn(record);
+    }
+
+    @Override
     public void restore(JournalAttachment journal) {
         replicas.identity().restore(journal);
         node.comesBack(journal);

@@ -35,4 +35,9 @@ public interface PersistentPart {
 
     /** Writes no more. The parts end in reverse order. */
     void end();
+
+    /** Whether a record shows that this process has used the journal before. */
+    default boolean hasWritten(KeptProto record) {
+        return false;
+    }
 }

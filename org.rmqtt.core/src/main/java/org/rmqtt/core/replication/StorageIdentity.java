@@ -101,6 +101,11 @@ public final class StorageIdentity {
         return true;
     }
 
+    /** Whether a record has the number that this process uses. */
+    public synchronized boolean isOwn(KeptProto record) {
+        return record.hasStorage() && record.getStorage().getStore() == written.store();
+    }
+
     /** All records have been taken. */
     public synchronized void restore(Journal from) {
         if (isAnnounced) {

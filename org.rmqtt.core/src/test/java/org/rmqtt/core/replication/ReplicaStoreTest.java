@@ -7,6 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.core.state.StatesWithInboxes;
+import org.rmqtt.wire.CopyChangeProto;
 
 class ReplicaStoreTest {
     private static final long INBOX = 7;
@@ -28,5 +33,33 @@ class ReplicaStoreTest {
         store.surrendered(INBOX, null);
         assertThat(answers).hasSize(2);
         assertThat(store.size()).isZero();
+    }
+
+    /** Node 3 is about to replace node 2, and installs a snapshot before it is named. */
+    @Test
+    void aReplicaThatIsBeingFilledOutlivesASnapshot() {
+        BrokerState state = StatesWithInboxes.create();
+        Command.NodeUp first = new Command.NodeUp(1, 1, 1, BrokerState.LEVEL, 0, 101);
+        List.of(
+                        first,
+                        new Command.SetLevel(BrokerState.LEVEL),
+                        first,
+                        new Command.NodeUp(2, 2, 1, BrokerState.LEVEL, 0, 102),
+                        new Command.Claim(new Command.NodeRef(1, 1), "c", 1, false, 100, null, 10, 0))
+                .forEach(command -> state.apply(state.appliedIndex() + 1, command));
+        InboxPlace place = state.client("c").inbox();
+        assertThat(place.isDroppedBy(3)).isTrue();
+        ReplicaStore third = new ReplicaStore(new NodeJournal(new SeededEnvironment(1)), state::client);
+        third.take(CopyChangeProto.newBuilder()
+                .setInbox(place.id())
+                .setTerm(place.term())
+                .setClientId("c")
+                .setBegin(ReplicaStore.ANEW)
+                .setWhole(true)
+                .build());
+
+        third.follow(state.clients(), new Command.NodeRef(3, state.appliedIndex() + 1));
+
+        assertThat(third.size()).isEqualTo(1);
     }
 }

@@ -199,12 +199,13 @@ class ClusterTroubleIT {
                 .brokerKey("plugins.default_startups", "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]")
                 .startAll();
         new Api(nodes.node(2)).await("/cluster", answer -> answer.text().split("\"leader_id\":1,", -1).length == 4);
-        // publishers would wait for a persistent session whose only replica is on node 1
         try (Client one = Client.clean("cut-one", nodes.port(1));
+                Client stranded = Client.durable("cut-stranded", nodes.port(1));
                 Client two = Client.durable("cut-two", nodes.port(2));
                 Client three = Client.durable("cut-three", nodes.port(3))) {
             // with QoS 1 it would be disconnected, for the messages that it misses
             one.subscribe("cut/#", 0);
+            stranded.subscribe("cut/#", 1);
             three.subscribe("cut/#", 1);
             for (int other = 2; other <= 3; other++) {
                 nodes.links().messages(1, other, Mode.CUT);
@@ -212,6 +213,9 @@ class ClusterTroubleIT {
             nodes.awaitAny("node 1 is declared down", 2, 3);
             two.publish("cut/x", "1", 1);
             assertThat(three.next()).isEqualTo("cut/x=1");
+            try (Client moved = Client.durable("cut-stranded", nodes.port(2))) {
+                assertThat(moved.next()).isEqualTo("cut/x=1");
+            }
             nodes.mark(1);
             for (int other = 2; other <= 3; other++) {
                 nodes.links().messages(1, other, Mode.OPEN);

@@ -41,10 +41,10 @@ public final class SimCluster {
      * @param memoryBytes the memory for messages on each node
      * @param journalBytes the quota of each journal
      */
-    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes, int replicas) {
+    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes, ReplicaPolicy policy) {
         /** With the default number of replicas. */
         public Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes) {
-            this(nodes, downTimeout, memoryBytes, journalBytes, ReplicaPolicy.DEFAULT.replicas());
+            this(nodes, downTimeout, memoryBytes, journalBytes, ReplicaPolicy.DEFAULT);
         }
 
         /** The defaults of the product. */
@@ -65,7 +65,7 @@ public final class SimCluster {
                     usual.subscribeAckLimit(),
                     usual.handoverLimit(),
                     new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()),
-                    new ReplicaPolicy(replicas, usual.replicas().minReplicas()),
+                    policy,
                     usual.drainsOnStop());
         }
     }

@@ -434,4 +434,20 @@ class ClusterPromisesTest extends ClusterScenario {
         assertThat(await(survivor.view()).figures().get("sessions_with_one_copy_for_seconds"))
                 .isPositive();
     }
+
+    @Seeded
+    void aDelayedMessageThatWasOverTheLimitArrivesOnceIfItsRepeatWaits(long seed) {
+        begin(seed);
+        servicesAt(publisher).delayed().configure(0, true);
+        publisher.turnDeaf();
+        publisher.publish("$delayed/1/t", "late", QoS.EXACTLY_ONCE);
+        expect(subscriber, "late");
+        publisher.drop(true);
+
+        connect(publisher, 3);
+        until("it is acknowledged", publisher::isQuiet);
+        cluster.scheduler().runFor(2000);
+
+        expect(subscriber, "late");
+    }
 }

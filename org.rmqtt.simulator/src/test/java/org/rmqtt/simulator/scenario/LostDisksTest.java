@@ -9,6 +9,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -96,7 +97,10 @@ class LostDisksTest extends ClusterScenario {
     @Seeded
     void withThreeReplicasAnyTwoNodesMayFailTogether(long seed) {
         SimCluster.Settings usual = SimCluster.Settings.of(5);
-        start(seed, new SimCluster.Settings(5, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), 3));
+        start(
+                seed,
+                new SimCluster.Settings(
+                        5, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), new ReplicaPolicy(3, 2)));
         publish(publisher, "t", "one");
 
         List.of(1L, follower()).forEach(node -> cluster.node(node).losePower());

@@ -10,6 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
+import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.simulator.kernel.SimProcess;
@@ -78,7 +79,14 @@ class PartialFaultsTest extends ClusterScenario {
     @Seeded
     void aNodeThatRestartsBehindADetourBecomesAReplicaAgain(long seed) {
         SimCluster.Settings usual = SimCluster.Settings.of(3);
-        create(seed, new SimCluster.Settings(3, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), 3))
+        create(
+                        seed,
+                        new SimCluster.Settings(
+                                3,
+                                usual.downTimeout(),
+                                usual.memoryBytes(),
+                                usual.journalBytes(),
+                                new ReplicaPolicy(3, 2)))
                 .start();
         persistent("client", 1);
         Runnable heal = cluster.network().cutLanes(1, 3);
