@@ -122,6 +122,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         this.standalone = new StandaloneLog(this);
         this.replica = new StateReplica(env);
         this.hub = new PeerHub(parts.routing(), parts.nodeDelivery(), parts.loops(), parts.counters());
+        hub.followState(replica::applied);
         this.rejoinBarrier = new RejoinBarrier(hub);
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =

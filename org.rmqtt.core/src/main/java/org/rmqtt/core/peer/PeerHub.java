@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
@@ -79,6 +80,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private volatile PeerSettings settings = PeerSettings.DEFAULT;
     private volatile Detours network;
     private volatile PeerItems items;
+    private volatile LongSupplier stateIndex = () -> 0;
     private volatile Function<Message, RetainedProto> retainer;
     private volatile NodeRef own = new NodeRef(0, 0);
     private final StateObserver early = new Early();
@@ -129,6 +131,14 @@ public final class PeerHub implements PeerListener, StateObserver {
                             TICK_MILLIS,
                             TimeUnit.MILLISECONDS);
         }
+    }
+
+    /**
+     * Sets who knows the index of the shared state. In a node that was declared down that is ahead of the routing table, and it decides
+     * which changes of replicas the node ignores.
+     */
+    public void followState(LongSupplier index) {
+        stateIndex = index;
     }
 
     /** Ends the ticks. */
@@ -489,7 +499,11 @@ public final class PeerHub implements PeerListener, StateObserver {
         Detours current = network;
         // a client that has just gone may have been left out: the other node is to know of that before it counts this
         routing.current().stamp();
-        byte[] frame = address(ack, to).setSettles(true).build().toByteArray();
+        byte[] frame = address(ack, to)
+                .setApplied(Math.max(applied(), stateIndex.getAsLong()))
+                .setSettles(true)
+                .build()
+                .toByteArray();
         return current != null && current.reply(nodeId, lane, frame);
     }
 

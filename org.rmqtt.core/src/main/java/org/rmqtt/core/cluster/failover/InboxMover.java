@@ -524,6 +524,8 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     /** The other nodes can be reached from now on: what sessions had for them goes there. */
     public void joined() {
+        // a node may have restarted inside a snapshot
+        hub.peers().forEach(peer -> onLoops(loop -> loop.restarted(peer.id())));
         onLoops(LoopReplicator::unblock);
     }
 
