@@ -121,10 +121,8 @@ class BridgedClusterIT {
                 nodes.port(runner), "apart", 1, Numbers.texts(0, 600), () -> api.call("PUT", raft + "unload", null));
         Bridged.await(
                 api, Bridged.path("ingress-mqtt/all"), answer -> answer.text().contains("\"state\":\"standby\""));
-        Bridged.await(
-                api,
-                "/health/ready",
-                answer -> answer.status() == 503 && answer.text().contains("has left it"));
+        Bridged.await(api, "/health/ready", answer -> answer.status() == 503);
+        Bridged.await(api, "/cluster", answer -> answer.text().contains("left_cluster"));
         Numbers.publish(nodes.port(runner % 3 + 1), "apart", 1, Numbers.texts(600, 1200), () -> {});
         nodes.mark(runner);
         Numbers.publish(
