@@ -93,7 +93,8 @@ class OperatorIT {
             nodes = cluster;
             browser = chromium.size(1440, 900);
             url = "http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#";
-            for (int i = 0; i < 498; i++) {
+            // the first of the 500 is the inner session that stores the delayed message
+            for (int i = 1; i < 498; i++) {
                 connect(Peer.of(5, "meter-%03d".formatted(i)).credentials("site-" + i, "pw"), 1 + i % 3);
             }
             connect(Peer.of(4, SLOW).notClean(), 3).subscribe("plant/#", 1);
