@@ -165,16 +165,16 @@ final class Bridge implements BridgeControl {
     /** What a node that has left its cluster took in, the cluster's subscribers would miss. */
     private boolean isLeftToTheCluster() {
         ClusterView known = cluster;
-        return isIngress
-                && known != null
-                && known.figures().containsKey("left_cluster")
-                && !site.settings().flag("on_every_node");
+        return isIngress && known != null && hasLeft(known) && !site.settings().flag("on_every_node");
+    }
+
+    private static boolean hasLeft(ClusterView view) {
+        return view.figures().containsKey("left_cluster");
     }
 
     private long actsFor(ClusterView view) {
         // a node that was declared down is no member for a moment, but does not run the bridge on its own then
-        boolean isMember =
-                !view.figures().containsKey("left_cluster") && (view.member() || link != null && linkNode == 0);
+        boolean isMember = !hasLeft(view) && (view.member() || link != null && linkNode == 0);
         return isMember && feed != null && !site.settings().flag("on_every_node") ? 0 : view.nodeId();
     }
 

@@ -26,12 +26,25 @@ class SimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7})
+    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
     void thePromisesHoldUnderTheDefaultFaults(int block) {
         String seed = String.valueOf(1 + block * SEEDS_IN_A_BLOCK);
 
         assertThat(last(simulate(0, "--seed", seed, "--runs", String.valueOf(SEEDS_IN_A_BLOCK))))
                 .matches("100 runs, 0 failed, trace [0-9a-f]{16}");
+    }
+
+    @Test
+    void thePromisesHoldDuringMaintenance() {
+        assertThat(last(simulate(
+                        0,
+                        "--runs",
+                        "50",
+                        "--with",
+                        "terminate,update,storage-restart,full-disk",
+                        "--without",
+                        "crash,power,pause,partition")))
+                .startsWith("50 runs, 0 failed");
     }
 
     @Test

@@ -1,6 +1,5 @@
 /**
  * Where the broker keeps what must outlive its process: sessions with their messages, retained and delayed messages, wills.
- *
  */
 @Export
 @Version("1.1.0")

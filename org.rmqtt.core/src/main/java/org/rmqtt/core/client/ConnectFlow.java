@@ -392,8 +392,7 @@ final class ConnectFlow {
             return;
         }
         if (!connect.cleanStart() && !wasLeftBehind && services().cluster().isLeftBehind(info.clientId())) {
-            // the node has left its cluster meanwhile: an empty session here would replace the real one when it joins
-            // again
+            // the node has left its cluster meanwhile: an empty session here would replace the real one on rejoining
             abandon(0);
             if (!claimed.isOnline()) {
                 claimed.discard();

@@ -595,8 +595,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
             return Operations.DONE;
         });
         if (waits) {
-            // the caller opens the listeners next. What takes longer is an attempt to join, which holds clients back
-            // too
+            // the caller opens the listeners next; an attempt to join that takes longer also holds clients back
             parts.env().await(done, RETRY_MILLIS);
         }
     }

@@ -3,6 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.state.Command;
@@ -63,23 +64,20 @@ final class Heartbeat {
                 LOG.warn("Node {} is alive, but its Raft port is unreachable from here; transferring leadership", node);
                 log.stepDown();
             });
-            for (NodeRef dead : cluster.liveness.dead(log.status(), timeout)) {
-                cluster.replica.submit(
-                        new Command.NodeDown(dead, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);
-            }
+            LogStatus status = log.status();
+            cluster.liveness.dead(status, timeout).forEach(this::declareDown);
             if (cluster.replicas().identity().isDamaged()
                     && !cluster.hub.peers().isEmpty()) {
                 LOG.error(
                         "The session storage is damaged; this node hands its sessions to their other replicas and joins again");
-                cluster.replica.submit(
-                        new Command.NodeDown(member, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);
+                declareDown(member);
             }
-            if (cluster.liveness.isDeafLeader(log.status(), timeout)) {
+            if (cluster.liveness.isDeafLeader(status, timeout)) {
                 LOG.warn("this node leads but hears no majority of the nodes: another one is to lead");
                 log.stepDown();
             }
 
-            int members = log.status().members().size();
+            int members = status.members().size();
             if (members > 0) {
                 cluster.inboxes.setPolicy(cluster.settings().replicas().forMembers(members));
             }
@@ -94,6 +92,10 @@ final class Heartbeat {
         }
         cluster.thread.schedule(
                 () -> beat(member), Math.min(timeout / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+    }
+
+    private void declareDown(NodeRef node) {
+        cluster.replica.submit(new Command.NodeDown(node, cluster.parts.env().currentTimeMillis()), ReplyHandler.NONE);
     }
 
     /** The plug-in is being updated: other nodes are asked to wait for this one. */

@@ -84,7 +84,7 @@ final class Detours implements PeerListener {
 
     /** See {@link PeerNetwork#reply}. */
     boolean reply(long node, int lane, byte[] frame) {
-        Long via = returnPaths.isEmpty() ? null : returnPaths.get(key(node, lane));
+        Long via = returnPaths.isEmpty() ? null : returnPaths.get(PeerHub.laneKey(node, lane));
         return via == null ? network.reply(node, lane, frame) : network.reply(via, LANE, wrap(node, lane, frame));
     }
 
@@ -152,10 +152,6 @@ final class Detours implements PeerListener {
 
     // ---- relayed frames
 
-    private static long key(long node, int lane) {
-        return node << PeerHub.LANE_BITS | lane;
-    }
-
     private static byte[] wrap(long to, int lane, byte[] frame) {
         return ByteBuffer.allocate(HEADER_BYTES + frame.length)
                 .put(PASS_ON)
@@ -181,7 +177,7 @@ final class Detours implements PeerListener {
         return Arrays.copyOfRange(relayed, HEADER_BYTES, relayed.length);
     }
 
-    private void count(boolean isPassedOn, byte[] relayed) {
+    private void countRelayed(boolean isPassedOn, byte[] relayed) {
         if (laneOf(relayed) != LANE) {
             counters.add(isPassedOn ? Counter.FRAME_RELAYED : Counter.RELAY_DROPPED);
         }
@@ -191,14 +187,14 @@ final class Detours implements PeerListener {
     public void onFrame(long fromNode, int lane, byte[] frame) {
         if (lane != LANE) {
             if (!returnPaths.isEmpty()) {
-                returnPaths.remove(key(fromNode, lane));
+                returnPaths.remove(PeerHub.laneKey(fromNode, lane));
             }
             listener.onFrame(fromNode, lane, frame);
         } else if (frame.length < HEADER_BYTES) {
             network.reply(fromNode, LANE, ANSWER);
         } else if (frame[0] == PASS_ON) {
             Way next = ways.get(nodeOf(frame));
-            count(
+            countRelayed(
                     next != null
                             && next.worksDirectly()
                             && network.send(nodeOf(frame), LANE, passedOn(fromNode, frame)),
@@ -206,7 +202,7 @@ final class Detours implements PeerListener {
         } else if (laneOf(frame) == LANE) {
             network.reply(fromNode, LANE, wrap(nodeOf(frame), LANE, ANSWER));
         } else {
-            returnPaths.put(key(nodeOf(frame), laneOf(frame)), fromNode);
+            returnPaths.put(PeerHub.laneKey(nodeOf(frame), laneOf(frame)), fromNode);
             listener.onFrame(nodeOf(frame), laneOf(frame), frameOf(frame));
         }
     }
@@ -223,7 +219,7 @@ final class Detours implements PeerListener {
             return;
         }
         if (frame[0] == PASS_ON) {
-            count(network.reply(nodeOf(frame), LANE, passedOn(fromNode, frame)), frame);
+            countRelayed(network.reply(nodeOf(frame), LANE, passedOn(fromNode, frame)), frame);
             return;
         }
         answeredThrough(fromNode, nodeOf(frame));

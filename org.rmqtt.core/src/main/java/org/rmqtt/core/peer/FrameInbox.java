@@ -33,7 +33,7 @@ final class FrameInbox {
             hub.items().onHeartbeat(fromNode, frame.heartbeat, frame.applied);
         }
         if (frame.count > 0) {
-            LaneSet home = homes.computeIfAbsent(fromNode << PeerHub.LANE_BITS | lane, key -> home(lane));
+            LaneSet home = homes.computeIfAbsent(PeerHub.laneKey(fromNode, lane), key -> home(lane));
             home.loop().execute(() -> home.onFrame(fromNode, lane, frame));
         }
     }

@@ -590,7 +590,7 @@ public final class LaneSet implements Forwarder {
 
     void onFrame(long node, int lane, Frame frame) {
         assert loop().isInside();
-        in.computeIfAbsent(node << PeerHub.LANE_BITS | lane, key -> new InLane(node, lane, this, hub))
+        in.computeIfAbsent(PeerHub.laneKey(node, lane), key -> new InLane(node, lane, this, hub))
                 .onFrame(frame);
     }
 }

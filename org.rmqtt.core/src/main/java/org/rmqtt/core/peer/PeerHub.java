@@ -52,7 +52,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private static final int MOST_LOOPS = 64;
 
     /** So many bits have the numbers of lanes. */
-    public static final int LANE_BITS = 8;
+    static final int LANE_BITS = 8;
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerHub.class);
     static final long TICK_MILLIS = 500;
@@ -385,6 +385,11 @@ public final class PeerHub implements PeerListener, StateObserver {
             }
         }
         reportTo.clear();
+    }
+
+    /** One number for a node and a lane, for use as a map key. */
+    public static long laneKey(long node, int lane) {
+        return node << LANE_BITS | lane;
     }
 
     /** The number of the loop that has a lane to another node. */

@@ -85,7 +85,6 @@ public final class ReplicaJournal {
 
     /** The journal is about to go. Blocks until as many replicas are in memory as fit; the others return with the journal. */
     public void leave(Journal journal, boolean areNeeded) {
-
         long left = areNeeded ? room.getAsLong() / 2 : 0;
         for (Replica replica : store.held()) {
             if (left > 0) {

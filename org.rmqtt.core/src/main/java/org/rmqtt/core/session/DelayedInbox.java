@@ -74,8 +74,7 @@ public final class DelayedInbox implements DelayedMessages.Adopter {
     public void published(long record) {
         session.loop().execute(() -> {
             stored.remove(numbers.remove(record));
-            // a node that is leaving its cluster stops waiting for receivers: the next primary publishes the message
-            // again
+            // a node that leaves its cluster stops waiting for receivers: the next primary republishes the message
             boolean isLeaving = session.isReplicated()
                     && session.context().services().cluster().inboxes() == Inboxes.NONE;
             if (!session.isEnded() && !isLeaving) {

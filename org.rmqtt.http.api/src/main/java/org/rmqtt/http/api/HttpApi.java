@@ -171,7 +171,7 @@ public final class HttpApi implements ConfigurationListener {
         PluginActions plugins =
                 new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
-        health = new Health(runtime, () -> listeners, readiness, data, () -> plugins.isListed("rmqtt-cluster-raft"));
+        health = new Health(runtime, () -> listeners, readiness, data, () -> plugins.isListed(NodeQueries.RAFT));
         TaskFigures tasks = new TaskFigures(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(

@@ -137,8 +137,8 @@ class ClusterPromisesTest extends ClusterScenario {
         // whichever of the two leads must not declare the other one down
         cluster.log().setHeld(1, true);
         cluster.log().setHeld(2, true);
-        // nor may there be a detour
         cluster.network().cut(1, 2);
+        // nor may there be a detour
         Runnable healDetour = cluster.network().cutLanes(1, 3);
 
         publisher.publish("t", "persisted", QoS.AT_LEAST_ONCE);

@@ -73,7 +73,7 @@ public final class RejoinBarrier {
         List<Long> nodes = hub.peers().stream().map(NodeRef::id).toList();
         for (long node : nodes) {
             for (int lane = 0; lane < hub.laneCount(); lane++) {
-                open.add(key(node, lane));
+                open.add(PeerHub.laneKey(node, lane));
             }
         }
         Round asked = new Round(epoch, open, then);
@@ -93,13 +93,9 @@ public final class RejoinBarrier {
         Round asked = round;
         if (asked != null
                 && asked.epoch() == answer.getEpoch()
-                && asked.open().remove(key(fromNode, answer.getLanes()))
+                && asked.open().remove(PeerHub.laneKey(fromNode, answer.getLanes()))
                 && asked.open().isEmpty()) {
             asked.then().run();
         }
-    }
-
-    private static long key(long node, int lane) {
-        return node << PeerHub.LANE_BITS | lane;
     }
 }
