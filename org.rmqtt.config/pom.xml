@@ -22,10 +22,6 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype</artifactId><version>1.4.1</version></dependency>
     <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId></dependency>
-    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.acl</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>com.google.re2j</groupId><artifactId>re2j</artifactId><version>${re2j.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
@@ -46,8 +42,8 @@
             <configuration>
               <target>
                 <copy file="${project.basedir}/../config/rmqtt.toml" tofile="${project.build.directory}/default/rmqtt-default.toml"/>
-                <!-- rmqttd check tells from their tables what each key does -->
-                <copy todir="${project.build.directory}/default"><fileset dir="${project.basedir}/../docs" includes="configuration-reference.md,bridges.md"/></copy>
+                <!-- rmqttd check tells from its tables what each key does -->
+                <copy todir="${project.build.directory}/default"><fileset dir="${project.basedir}/../docs" includes="configuration-reference.md"/></copy>
               </target>
             </configuration>
           </execution>

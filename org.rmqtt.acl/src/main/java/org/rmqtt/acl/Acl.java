@@ -11,7 +11,7 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
-import org.rmqtt.acl.rule.Rule;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.AuthDecision;
@@ -31,6 +31,10 @@ import org.rmqtt.api.security.support.SecurityServices;
 public final class Acl implements Authenticator, Authorizer {
     static final String PID = "org.rmqtt.acl";
 
+    /** RMQTT's, where a file has none. */
+    static final List<String> DEFAULT_RULES =
+            List.of(AclConfig.class.getAnnotation(MoreKeys.class).ruleLists()[0].builtIn());
+
     private final SecurityServices services;
 
     /** Null until there have been rules that can be read. */
@@ -48,7 +52,7 @@ public final class Acl implements Authenticator, Authorizer {
         services.configure(() -> {
             AclConfig config = new Settings(PID).as(AclConfig.class, properties);
             rules = new RuleBook(
-                    properties.containsKey("rules") ? List.of(config.rules()) : Rule.DEFAULTS,
+                    properties.containsKey("rules") ? List.of(config.rules()) : DEFAULT_RULES,
                     config.disconnect__if__pub__rejected());
             return config.priority();
         });

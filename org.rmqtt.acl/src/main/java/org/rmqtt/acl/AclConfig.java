@@ -2,10 +2,24 @@ package org.rmqtt.acl;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-acl.toml}. */
 @ObjectClassDefinition(name = "RMQTT access rules", description = "All changes take effect immediately.")
+@MoreKeys(
+        checks = RuleCheck.class,
+        ruleLists =
+                @MoreKeys.RuleList(
+                        name = "rules",
+                        expected = "a list of lists, such as [[\"allow\", \"all\"]]",
+                        builtIn = {
+                            "[\"allow\", { user = \"dashboard\" }, \"subscribe\", [\"$SYS/#\"]]",
+                            "[\"allow\", { ipaddr = \"127.0.0.1\" }, \"pubsub\", [\"$SYS/#\", \"#\"]]",
+                            "[\"deny\", \"all\", \"subscribe\", [\"$SYS/#\", { eq = \"#\" }]]",
+                            "[\"allow\", \"all\"]"
+                        },
+                        risk = "allow nearly everything"))
 @interface AclConfig {
     /** The first one that hits decides; where none does, the client may not. */
     @AttributeDefinition(

@@ -52,7 +52,7 @@ class RuleBookTest {
         "ada,::1,$SYS/#,true"
     })
     void theDefaultsAreThoseOfRmqtt(String user, String address, String filter, boolean allowed) {
-        RuleBook book = new RuleBook(Rule.DEFAULTS, true);
+        RuleBook book = new RuleBook(Acl.DEFAULT_RULES, true);
         ClientInfo client = client("c", user, address);
         assertThat(book.authorize(client, Authorizer.Action.SUBSCRIBE, filter).allowed())
                 .isEqualTo(allowed);

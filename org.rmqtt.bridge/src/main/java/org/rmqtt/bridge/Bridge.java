@@ -14,9 +14,9 @@ import org.osgi.framework.BundleContext;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
-import org.rmqtt.bridge.settings.Table;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

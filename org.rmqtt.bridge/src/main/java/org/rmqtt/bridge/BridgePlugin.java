@@ -26,11 +26,10 @@ import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.bridge.BridgeTester;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
-import org.rmqtt.bridge.settings.BridgeKey;
-import org.rmqtt.bridge.settings.Schemas;
-import org.rmqtt.bridge.settings.Table;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,14 +51,16 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private record Running(Bridge bridge, ServiceRegistration<BridgeControl> registration) {}
 
     private final String name;
+    private final KeySchema schema;
     private final Map<String, Running> running = new ConcurrentHashMap<>();
 
     private final SynchronousBundleListener ending = BridgePlugin::onBundle;
     private BrokerRuntime runtime;
 
-    /** One of an RMQTT name. */
-    protected BridgePlugin(String name) {
+    /** Takes the RMQTT name, and the interface that the header {@code RMQTT-Keys} names for it. */
+    protected BridgePlugin(String name, Class<?> keys) {
         this.name = name;
+        schema = KeySchema.of(keys);
     }
 
     /** A link that is not open yet; on the thread that is going to use it. */
@@ -68,7 +69,9 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     /** What goes out by a bridge. */
     protected List<Route> routes(Table bridge) {
         return name.contains("-egress-")
-                ? bridge.entries().stream().map(entry -> Route.of(entry, false)).toList()
+                ? bridge.tables("entries").stream()
+                        .map(entry -> Route.of(entry, false))
+                        .toList()
                 : List.of();
     }
 
@@ -93,7 +96,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         }
         Map<String, Table> wanted = new LinkedHashMap<>();
         try {
-            Schemas.of(name).read(properties).usable().forEach(bridge -> wanted.put(bridge.text("name"), bridge));
+            enabledBridges(properties).forEach(bridge -> wanted.put(bridge.text("name"), bridge));
         } catch (IllegalArgumentException e) {
             LOG.error(
                     "Invalid configuration for {}; its bridges keep their previous settings: {}", name, e.getMessage());
@@ -182,14 +185,19 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
     private Table testSettings(Map<String, Object> properties) {
         Map<String, Object> enabled = new HashMap<>(properties);
         enabled.put("bridges.0.enable", true);
-        Table bridge = Schemas.of(name).read(enabled).usable().get(0);
-        Map<String, Object> values = new HashMap<>(bridge.values());
-        bridge.schema().keys().stream()
-                .map(BridgeKey::name)
-                .filter(key ->
-                        TIMEOUT_KEYS.contains(key) && bridge.duration(key).compareTo(TEST_TIMEOUT) > 0)
-                .forEach(key -> values.put(key, TEST_TIMEOUT.toSeconds() + "s"));
-        return new Table(bridge.path(), bridge.schema(), Map.copyOf(values), bridge.entries());
+        Table bridge = enabledBridges(enabled).get(0);
+        for (String key : TIMEOUT_KEYS) {
+            if (bridge.declares(key) && bridge.duration(key).compareTo(TEST_TIMEOUT) > 0) {
+                bridge = bridge.with(key, TEST_TIMEOUT.toSeconds() + "s");
+            }
+        }
+        return bridge;
+    }
+
+    private List<Table> enabledBridges(Map<String, Object> properties) {
+        return schema.read(properties).usable().tables("bridges").stream()
+                .filter(bridge -> bridge.flag("enable"))
+                .toList();
     }
 
     @Override

@@ -8,13 +8,13 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.UserProperty;
-import org.rmqtt.bridge.settings.Table;
 
 /** What one connection of a link says to the broker: messages, and that it has failed. Thread-safe. */
 public final class Inlet {
@@ -39,8 +39,7 @@ public final class Inlet {
 
     Inlet(Site site) {
         this.site = site;
-        boolean takesIn = site.settings().schema().keys().stream()
-                .anyMatch(key -> key.name().equals("expiry_interval"));
+        boolean takesIn = site.settings().declares("expiry_interval");
         this.expirySeconds =
                 takesIn ? site.settings().duration("expiry_interval").toSeconds() : 0;
     }

@@ -12,12 +12,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 
 /** What goes with a message of one entry as headers, properties or labels, by RMQTT's names. Immutable. */
 public final class Labels {

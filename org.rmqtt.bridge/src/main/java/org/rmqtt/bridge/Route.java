@@ -1,6 +1,6 @@
 package org.rmqtt.bridge;
 
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.api.config.Table;
 
 /**
  * What goes out by one entry.

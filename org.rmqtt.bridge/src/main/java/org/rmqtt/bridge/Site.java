@@ -9,13 +9,13 @@ import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.settings.ServerUrl;
-import org.rmqtt.bridge.settings.Table;
 
 /** What a link knows of its bridge and of the broker. Thread-safe. */
 public final class Site {

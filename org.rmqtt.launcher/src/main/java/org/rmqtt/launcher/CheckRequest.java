@@ -14,20 +14,33 @@ import java.util.jar.JarInputStream;
 import org.rmqtt.launcher.startup.BundleClasses;
 import org.rmqtt.launcher.startup.BundleStore;
 
-/** {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing. */
-record CheckRequest(CommandLineOptions node) implements ToolRequest {
+/**
+ * {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing.
+ *
+ * @param reference the plug-in whose reference page is printed instead, or null
+ */
+record CheckRequest(CommandLineOptions node, String reference) implements ToolRequest {
     private static final String TOOL = "org.rmqtt.config.check.ConfigCheck";
+    private static final String REFERENCE_TOOL = "org.rmqtt.config.check.PluginReference";
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         LogSetup.begin();
+        NodeDirectories directories = NodeDirectories.of(node);
+        String resources = String.join(",", BundleStore.resources());
+        String pluginsDir = Objects.toString(directories.pluginsDir(), "");
+        BundleClasses classes = new BundleClasses(List.of("org.rmqtt.config-", "org.rmqtt.api-"));
+        if (reference != null) {
+            return classes.run(REFERENCE_TOOL, List.of(reference, resources, pluginsDir), out, err);
+        }
         List<String> arguments = new ArrayList<>(List.of(
-                Objects.toString(NodeDirectories.of(node).configFile(), ""),
+                Objects.toString(directories.configFile(), ""),
                 dataDir.toString(),
                 String.join(",", plugins()),
-                String.join(",", BundleStore.resources())));
+                resources,
+                pluginsDir));
         node.overrides().forEach((key, value) -> arguments.add(key + "=" + value));
-        return new BundleClasses(List.of("org.rmqtt.config-", "org.rmqtt.api-")).run(TOOL, arguments, out, err);
+        return classes.run(TOOL, arguments, out, err);
     }
 
     /** The names of the plug-ins in the jar and in the folder for more. */

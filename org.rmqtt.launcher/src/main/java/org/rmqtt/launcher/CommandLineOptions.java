@@ -81,7 +81,7 @@ record CommandLineOptions(
         }
         return switch (name) {
             case "rmqttd" -> null;
-            case "check" -> new CheckRequest(read(result, null));
+            case "check" -> new CheckRequest(read(result, null), result.matchedOptionValue("--reference", null));
             case "backup", "restore" -> {
                 Path file = result.matchedPositionalValue(0, null);
                 yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
@@ -155,9 +155,15 @@ record CommandLineOptions(
                 .versionHelp(true)
                 .description("Prints the version.")
                 .build());
+        OptionSpec reference = OptionSpec.builder("--reference")
+                .paramLabel("PLUGIN")
+                .type(String.class)
+                .description("Prints the keys that a plug-in declares, as a Markdown page, instead of checking.")
+                .build();
         CommandSpec check = command(
-                "check",
-                "Validates the configuration and explains each key, without starting the broker. Exit code: 0 valid, 1 warnings, 2 errors.");
+                        "check",
+                        "Validates the configuration and explains each key, without starting the broker. Exit code: 0 valid, 1 warnings, 2 errors.")
+                .addOption(reference);
         addStart(check);
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());

@@ -18,6 +18,7 @@ import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.slf4j.Logger;
@@ -39,6 +40,7 @@ public final class OpenTelemetry implements PluginFigures {
     @ObjectClassDefinition(
             name = "RMQTT OpenTelemetry",
             description = "Exports metrics to an OTLP/HTTP collector. All changes take effect immediately.")
+    @MoreKeys(checks = EndpointCheck.class)
     public @interface Config {
         /** Where the collector is. */
         @AttributeDefinition(

@@ -9,7 +9,11 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.condition.Condition;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.plugin.AutoSubscriber;
@@ -27,18 +31,30 @@ import org.rmqtt.topic.rule.AutoFilter;
 public final class AutoSubscription extends TopicPlugin implements AutoSubscriber {
     private static final String NAME = "rmqtt-auto-subscription";
 
-    /** The keys of its file: tables in a list, and the list without any. */
+    /** The keys of its file. */
     @MoreKeys(
-            families = {
-                @MoreKeys.Key(name = "subscribes", type = String[].class),
-                @MoreKeys.Key(name = "subscribes\\.\\d+\\.topic_filter"),
+            checks = Check.class,
+            prefix = "subscribes.#.",
+            keys = {
+                @MoreKeys.Key(name = "topic_filter"),
+                @MoreKeys.Key(name = "qos", type = int.class, takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "no_local", type = boolean.class, absent = "false"),
+                @MoreKeys.Key(name = "retain_as_published", type = boolean.class, absent = "false"),
                 @MoreKeys.Key(
-                        name = "subscribes\\.\\d+\\.(qos|retain_handling)",
+                        name = "retain_handling",
                         type = int.class,
-                        takes = @Takes(from = "0", to = "2")),
-                @MoreKeys.Key(name = "subscribes\\.\\d+\\.(no_local|retain_as_published)", type = boolean.class)
+                        absent = "0",
+                        takes = @Takes(from = "0", to = "2"))
             })
     @interface Config {}
+
+    static final class Check implements SettingsCheck {
+        @Override
+        public List<Finding> check(Table settings) {
+            AutoFilter.all(settings);
+            return List.of();
+        }
+    }
 
     private volatile List<AutoFilter> filters = List.of();
 
@@ -52,7 +68,8 @@ public final class AutoSubscription extends TopicPlugin implements AutoSubscribe
 
     @Modified
     void modified(Map<String, Object> properties) {
-        configure(settings -> filters = AutoFilter.all(properties));
+        configure(settings -> filters =
+                AutoFilter.all(KeySchema.of(Config.class).read(properties).usable()));
     }
 
     @Override

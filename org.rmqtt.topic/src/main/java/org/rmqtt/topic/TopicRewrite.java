@@ -1,6 +1,7 @@
 package org.rmqtt.topic;
 
 import java.util.Hashtable;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import org.osgi.framework.BundleContext;
@@ -16,7 +17,11 @@ import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -45,11 +50,14 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
     @ObjectClassDefinition(
             name = "RMQTT topic rewrite",
             description = "Rewrites topics by the rules in the plug-in's file. Changes need no restart.")
-    // a list without tables is a key of its own
     @MoreKeys(
-            families = {
-                @MoreKeys.Key(name = "rules", type = String[].class),
-                @MoreKeys.Key(name = "rules\\.\\d+\\.(action|source_topic_filter|dest_topic|regex)")
+            checks = Check.class,
+            prefix = "rules.#.",
+            keys = {
+                @MoreKeys.Key(name = "action"),
+                @MoreKeys.Key(name = "source_topic_filter"),
+                @MoreKeys.Key(name = "dest_topic"),
+                @MoreKeys.Key(name = "regex", absent = "")
             })
     public @interface Config {
         /** Its place among interceptors. */
@@ -69,8 +77,16 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
         boolean restore__topics() default true;
     }
 
+    static final class Check implements SettingsCheck {
+        @Override
+        public List<Finding> check(Table settings) {
+            new RewriteRules(settings.tables("rules"));
+            return List.of();
+        }
+    }
+
     private final ServiceRegistration<?> registration;
-    private volatile RewriteRules rules = new RewriteRules(Map.of());
+    private volatile RewriteRules rules = new RewriteRules(List.of());
     private volatile boolean restores;
 
     /** Begins with the rules of the file. */
@@ -89,7 +105,8 @@ public final class TopicRewrite extends TopicPlugin implements PublishIntercepto
     void modified(Map<String, Object> properties) {
         configure(settings -> {
             Config config = settings.as(Config.class, properties);
-            rules = new RewriteRules(properties);
+            rules = new RewriteRules(
+                    KeySchema.of(Config.class).read(properties).usable().tables("rules"));
             restores = config.restore__topics();
             // also with the same priority: the core forgets which topics are of no concern
             registration.setProperties(new Hashtable<>(Map.of(Constants.SERVICE_RANKING, config.priority())));

@@ -24,13 +24,6 @@ import org.rmqtt.api.security.support.Template;
  * @param flaw why it is about nobody, or null
  */
 public record Rule(boolean allows, Who who, Control control, List<Topic> topics, String name, String flaw) {
-    /** RMQTT's, where a file has none. */
-    public static final List<String> DEFAULTS = List.of(
-            "[\"allow\", { user = \"dashboard\" }, \"subscribe\", [\"$SYS/#\"]]",
-            "[\"allow\", { ipaddr = \"127.0.0.1\" }, \"pubsub\", [\"$SYS/#\", \"#\"]]",
-            "[\"deny\", \"all\", \"subscribe\", [\"$SYS/#\", { eq = \"#\" }]]",
-            "[\"allow\", \"all\"]");
-
     private static final Pattern PLACEHOLDERS = Pattern.compile("%[cu]|\\$\\{(?:username|clientid|attr\\.[^}]+)}");
     private static final Pattern VARIABLE = Pattern.compile("/?[+#]|" + PLACEHOLDERS);
     private static final String FORM =

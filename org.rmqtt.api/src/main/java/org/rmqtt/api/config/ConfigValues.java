@@ -157,4 +157,9 @@ public final class ConfigValues {
             default -> 0;
         };
     }
+
+    /** Whether a host, with or without a port, is written as a loopback address. No name is looked up. */
+    public static boolean isLoopback(String address) {
+        return address.matches("(localhost|127\\.[\\d.]+|\\[?::1]?)(:\\d+)?");
+    }
 }

@@ -1,19 +1,48 @@
 package org.rmqtt.api.config;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 
 /**
- * A key as a method of a settings interface declares it.
+ * A key as a settings interface declares it, with a method or in {@link MoreKeys}.
  *
  * @param name the name in files and in Config Admin
  * @param type what it takes
- * @param absent its value if it is not set
+ * @param absent its value if it is not set; null for none
  * @param change when a change of it counts; empty if nothing is said
+ * @param isRequired whether each table of its list must set it
+ * @param description that of {@link MoreKeys.Key}; empty for a method, whose description is in the Metatype
+ * @param whyIgnored why it has no effect; null if it has one
+ * @param check gets each non-empty string, and throws an {@link IllegalArgumentException} that says what is wrong with it
  */
-public record DeclaredKey(String name, ValueType type, Object absent, String change) {
+public record DeclaredKey(
+        String name,
+        ValueType type,
+        Object absent,
+        String change,
+        boolean isRequired,
+        String description,
+        String whyIgnored,
+        Consumer<String> check) {
+    private static final Consumer<String> NO_CHECK = text -> {};
+
+    /** An optional key that accepts every value of its type. */
+    public DeclaredKey(String name, ValueType type, Object absent, String change) {
+        this(name, type, absent, change, false, "", null, NO_CHECK);
+    }
+
+    /** A key that is known but has no effect. */
+    public static DeclaredKey ignored(String name, String why) {
+        return new DeclaredKey(name, new ValueType.Text(), null, "", false, "", why, NO_CHECK);
+    }
+
     /** All keys of a settings interface, by name. */
     public static List<DeclaredKey> of(Class<?> settings) {
         return Arrays.stream(settings.getDeclaredMethods())
@@ -23,10 +52,19 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
                 .toList();
     }
 
-    /** One that is no method, and so has no default. */
+    /** One that is no method. */
     public static DeclaredKey of(MoreKeys.Key key) {
+        ValueType type = type(key.type(), key.takes());
+        String[] absent = key.absent();
         return new DeclaredKey(
-                key.name(), type(key.type(), key.takes()), null, key.takes().change());
+                key.name(),
+                type,
+                absent.length == 0 ? null : type.convert(key.type().isArray() ? absent : absent[0]),
+                key.takes().change(),
+                key.required(),
+                key.description(),
+                null,
+                check(key.takes()));
     }
 
     static DeclaredKey of(Method method) {
@@ -35,7 +73,88 @@ public record DeclaredKey(String name, ValueType type, Object absent, String cha
                 name(method.getName()),
                 type(method.getReturnType(), takes),
                 method.getDefaultValue(),
-                takes == null ? "" : takes.change());
+                takes == null ? "" : takes.change(),
+                false,
+                "",
+                null,
+                check(takes));
+    }
+
+    /** Whether it has an effect. */
+    public boolean acts() {
+        return whyIgnored == null;
+    }
+
+    /** Whether its value is a list of strings. */
+    public boolean isList() {
+        return type instanceof ValueType.Texts
+                || type instanceof ValueType.Choices
+                || type instanceof ValueType.Url url && url.isList();
+    }
+
+    /**
+     * Converts a value by its type, and checks it.
+     *
+     * @throws IllegalArgumentException if it is invalid; the message says what is allowed
+     */
+    public Object convert(Object value) {
+        Object converted = type.convert(value);
+        for (String text : converted instanceof String[] list ? list : new String[] {converted.toString()}) {
+            if (!text.isEmpty() || isList()) {
+                check.accept(text);
+            }
+        }
+        return converted;
+    }
+
+    /** The value in a component's property; null if it stands for the default. Some forms have a list for every key. */
+    Object written(Object property) {
+        Object value = !isList() && property instanceof Object[] array ? array.length == 0 ? null : array[0] : property;
+        boolean isText = type instanceof ValueType.Text
+                || type instanceof ValueType.Rate
+                || type instanceof ValueType.Url url && !url.isList();
+        return value == null || !isText && value.toString().isBlank() ? null : value;
+    }
+
+    DeclaredKey named(String other) {
+        return new DeclaredKey(other, type, absent, change, isRequired, description, whyIgnored, check);
+    }
+
+    private static Consumer<String> check(Takes takes) {
+        if (takes == null || takes.pattern().isEmpty() && takes.check().length == 0) {
+            return NO_CHECK;
+        }
+        List<Predicate<String>> conditions = new ArrayList<>();
+        if (!takes.pattern().isEmpty()) {
+            conditions.add(Pattern.compile(takes.pattern()).asMatchPredicate());
+        }
+        for (Class<? extends Predicate<String>> condition : takes.check()) {
+            conditions.add(create(condition));
+        }
+        return text -> {
+            boolean isValid;
+            try {
+                isValid = conditions.stream().allMatch(condition -> condition.test(text));
+            } catch (IllegalArgumentException e) {
+                throw e;
+            } catch (RuntimeException | LinkageError e) {
+                throw new IllegalArgumentException("its check failed: " + e, e);
+            }
+            if (!isValid) {
+                throw new IllegalArgumentException("it must be " + takes.expected());
+            }
+        };
+    }
+
+    /** An instance of a class that a declaration names; it need not be public. */
+    static <T> T create(Class<T> type) {
+        try {
+            Constructor<T> constructor = type.getDeclaredConstructor();
+            constructor.setAccessible(true);
+            return constructor.newInstance();
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalArgumentException("failed to instantiate " + type.getName() + ": " + e, e);
+        }
     }
 
     /** As in component property types: two underscores are one, one is a dot, and one between dollars a hyphen. */

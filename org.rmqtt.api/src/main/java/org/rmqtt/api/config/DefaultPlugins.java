@@ -1,6 +1,7 @@
 package org.rmqtt.api.config;
 
 import java.util.List;
+import java.util.regex.Pattern;
 
 /** The plug-ins that run without being in {@code plugins.default_startups}, unless they are disabled. */
 public final class DefaultPlugins {
@@ -24,5 +25,12 @@ public final class DefaultPlugins {
             "rmqtt-auth-ldap",
             "rmqtt-auth-sql");
 
+    private static final Pattern NODE_LOCAL = Pattern.compile("rmqtt-(?:cluster-\\w+|session-storage[\\w-]*)");
+
     private DefaultPlugins() {}
+
+    /** Whether a plug-in configures the node's cluster membership or storage, which nodes do not share. */
+    public static boolean isNodeLocal(String plugin) {
+        return NODE_LOCAL.matcher(plugin).matches();
+    }
 }

@@ -1,6 +1,5 @@
 package org.rmqtt.api.config;
 
-import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -55,29 +54,20 @@ public record Settings(String pid) {
         return as(type, properties);
     }
 
-    private Object value(DeclaredKey key, Object written) {
-        Object value = key.absent() instanceof String[] ? written : single(written);
-        boolean isText = key.type() instanceof ValueType.Text
-                || key.type() instanceof ValueType.Rate
-                || key.type() instanceof ValueType.Url url && !url.isList();
-        if (value == null || !isText && value.toString().isBlank()) {
-            return key.absent();
-        }
-        return convert(key.name(), value, key.type());
+    private Object value(DeclaredKey key, Object property) {
+        Object value = key.written(property);
+        return value == null ? key.absent() : convert(key, value);
     }
 
     private Object convert(String key, Object value, ValueType type) {
-        String text = value instanceof Object[] list ? Arrays.toString(list) : value.toString();
-        boolean mayBeSecret = type instanceof ValueType.Url && text.matches("(?s).*[@?].*");
-        return read(key, mayBeSecret ? "..." : type instanceof ValueType.Url ? text : value, () -> type.convert(value));
+        return convert(new DeclaredKey(key, type, null, ""), value);
     }
 
-    /** Some forms have a list for every key. */
-    private static Object single(Object value) {
-        if (value instanceof Object[] array) {
-            return Array.getLength(array) == 0 ? null : array[0];
-        }
-        return value;
+    private Object convert(DeclaredKey key, Object value) {
+        String text = value instanceof Object[] list ? Arrays.toString(list) : value.toString();
+        boolean isUrl = key.type() instanceof ValueType.Url;
+        boolean mayBeSecret = isUrl && text.matches("(?s).*[@?].*") || KeyCatalog.isSecret(key.name());
+        return read(key.name(), mayBeSecret ? "..." : isUrl ? text : value, () -> key.convert(value));
     }
 
     /** A number that is not less than another one. */

@@ -5,6 +5,7 @@ import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
+import java.util.function.Predicate;
 
 /**
  * Says what a key of a settings interface takes, and when a change of it counts. Name and default are those of the method.
@@ -51,6 +52,19 @@ public @interface Takes {
 
     /** Makes the text, or each text of a list, a URL with one of these schemes. The empty scheme also allows a file name. */
     String[] schemes() default {};
+
+    /** A regular expression that a string, or each string of a list, must match unless it is empty. */
+    String pattern() default "";
+
+    /**
+     * Further conditions for a string, or each string of a list, unless it is empty. Each class has a constructor without
+     * arguments, and runs under the rules of {@link SettingsCheck}. It may throw an {@link IllegalArgumentException} with its own
+     * explanation.
+     */
+    Class<? extends Predicate<String>>[] check() default {};
+
+    /** What the error says after "it must be" if {@link #pattern} or {@link #check} rejects a value. */
+    String expected() default "valid";
 
     /** When a change counts, in the words of the configuration's manual: live, new connections, anew, start. */
     String change() default "live";

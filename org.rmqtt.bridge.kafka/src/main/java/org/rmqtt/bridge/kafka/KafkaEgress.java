@@ -12,6 +12,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.KafkaKeys;
 
 /** rmqtt-bridge-egress-kafka: produces records. */
 @Component(
@@ -25,7 +26,7 @@ public final class KafkaEgress extends BridgePlugin {
 
     /** Without bridges so far. */
     public KafkaEgress() {
-        super(NAME);
+        super(NAME, KafkaKeys.Egress.class);
     }
 
     @Override

@@ -29,12 +29,12 @@ import org.apache.kafka.common.errors.RebalanceInProgressException;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 
 /** A consumer for each entry, which commits what the broker has. */
 final class KafkaIn implements Link {
@@ -65,7 +65,7 @@ final class KafkaIn implements Link {
             hasWarned = true;
             properties.warn(site, ConsumerConfig.configNames());
         }
-        for (Table entry : site.settings().entries()) {
+        for (Table entry : site.settings().tables("entries")) {
             Source source = new Source(entry, site.clientName("client_id_prefix") + ":" + sources.size());
             sources.add(source);
             source.begin();

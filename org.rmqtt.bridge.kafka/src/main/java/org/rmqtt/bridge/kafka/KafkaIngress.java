@@ -7,12 +7,13 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.KafkaKeys;
 
 /** rmqtt-bridge-ingress-kafka: consumes records. */
 @Component(
@@ -26,7 +27,7 @@ public final class KafkaIngress extends BridgePlugin {
 
     /** Without bridges so far. */
     public KafkaIngress() {
-        super(NAME);
+        super(NAME, KafkaKeys.Ingress.class);
     }
 
     @Override
@@ -42,6 +43,6 @@ public final class KafkaIngress extends BridgePlugin {
 
     @Override
     protected boolean isShared(Table bridge) {
-        return bridge.entries().stream().allMatch(entry -> entry.number("remote.start_partition") < 0);
+        return bridge.tables("entries").stream().allMatch(entry -> entry.number("remote.start_partition") < 0);
     }
 }

@@ -39,7 +39,7 @@ final class KafkaOut implements Link {
     KafkaOut(Site site) {
         this.site = site;
         missing = new MissingDestinations(site.timeout());
-        entries = site.settings().entries().stream()
+        entries = site.settings().tables("entries").stream()
                 .map(entry -> new Entry(
                         new Placeholders(entry.text("remote.topic")),
                         entry.text("remote.key").equals("none") ? null : new Placeholders(entry.text("remote.key")),

@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 import org.rmqtt.bridge.settings.TopicLine;
 
 /** What an entry or a line of {@code topics} subscribes to there; {@code localQos} and {@code retain} are null for those of the message. */
@@ -21,7 +21,9 @@ record InRule(
 
     static List<InRule> of(Table bridge, boolean withEntries) {
         return Stream.concat(
-                        bridge.entries().stream().filter(entry -> withEntries).map(InRule::ofEntry),
+                        bridge.tables("entries").stream()
+                                .filter(entry -> withEntries)
+                                .map(InRule::ofEntry),
                         bridge.texts("topics").stream()
                                 .map(TopicLine::parse)
                                 .filter(TopicLine::isIn)

@@ -4,6 +4,7 @@ import java.util.List;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.plugin.Interception;
@@ -16,7 +17,7 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Trail;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.MqttKeys;
 
 /** rmqtt-bridge-egress-mqtt: publishes at another broker, and turns away what that one bridges back. */
 @Component(
@@ -30,7 +31,7 @@ public final class MqttEgress extends BridgePlugin implements PublishInterceptor
 
     /** Without bridges so far. */
     public MqttEgress() {
-        super(NAME);
+        super(NAME, MqttKeys.Egress.class);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.List;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.event.BrokerEvent;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -12,7 +13,7 @@ import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.MqttKeys;
 
 /** rmqtt-bridge-ingress-mqtt: subscribes at another broker. */
 @Component(
@@ -30,7 +31,7 @@ public final class MqttIngress extends BridgePlugin implements BrokerListener {
 
     /** Without bridges so far. */
     public MqttIngress() {
-        super(NAME);
+        super(NAME, MqttKeys.Ingress.class);
     }
 
     @Override

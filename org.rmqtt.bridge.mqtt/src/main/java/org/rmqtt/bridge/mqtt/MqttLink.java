@@ -43,6 +43,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BooleanSupplier;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
@@ -50,7 +51,6 @@ import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.ServerUrl;
-import org.rmqtt.bridge.settings.Table;
 
 /** One connection at a time to another broker, for all entries and both directions, on a loop of its own. */
 final class MqttLink implements Link {

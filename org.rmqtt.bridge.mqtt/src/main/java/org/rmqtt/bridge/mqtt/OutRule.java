@@ -4,12 +4,12 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 import org.rmqtt.bridge.settings.TopicLine;
 
 /** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. The bridge also fetches retained messages for the topics of a two-way rule, and {@link TwoWayRetained} sends the local ones. */
@@ -18,7 +18,9 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
         boolean syncs = bridge.flag("sync_retained");
         List<InRule> inbound = InRule.of(bridge, !withEntries);
         return Stream.concat(
-                        bridge.entries().stream().filter(entry -> withEntries).map(entry -> ofEntry(entry, syncs)),
+                        bridge.tables("entries").stream()
+                                .filter(entry -> withEntries)
+                                .map(entry -> ofEntry(entry, syncs)),
                         bridge.texts("topics").stream()
                                 .map(TopicLine::parse)
                                 .filter(TopicLine::isOut)

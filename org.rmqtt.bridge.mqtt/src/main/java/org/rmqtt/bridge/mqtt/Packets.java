@@ -17,11 +17,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.UUID;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.UserProperty;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
 
 /** Between settings and messages of the broker, and packets of Netty's codec. */
 final class Packets {

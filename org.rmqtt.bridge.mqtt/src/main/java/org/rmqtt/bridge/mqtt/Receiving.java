@@ -26,12 +26,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
 
 /** The subscriptions of a link, and what comes by them: acknowledged when the broker has it. Confined to the loop of the connection. */
 final class Receiving {

@@ -6,8 +6,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.rmqtt.bridge.settings.Schemas;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.bridge.settings.MqttKeys;
 
 class OutRuleTest {
     @ParameterizedTest
@@ -18,9 +19,10 @@ class OutRuleTest {
         "'# out 1 a/ x/', '# in 1 b/ x/', false"
     })
     void retainedMessagesOfTwoWayTopicsWaitForThoseOfTheServer(String out, String in, boolean isTwoWay) {
-        Table bridge = Schemas.of(MqttEgress.NAME)
+        Table bridge = KeySchema.of(MqttKeys.Egress.class)
                 .read(Map.of("bridges.0.enable", true, "bridges.0.server", "a", "bridges.0.topics", List.of(out, in)))
                 .usable()
+                .tables("bridges")
                 .get(0);
         OutRule rule = OutRule.of(bridge, true).get(0);
         assertThat(rule.isTwoWay()).isEqualTo(isTwoWay);

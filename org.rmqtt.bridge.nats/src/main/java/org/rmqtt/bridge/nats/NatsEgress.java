@@ -8,6 +8,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.NatsKeys;
 
 /** rmqtt-bridge-egress-nats: publishes to subjects. */
 @Component(
@@ -21,7 +22,7 @@ public final class NatsEgress extends BridgePlugin {
 
     /** Without bridges so far. */
     public NatsEgress() {
-        super(NAME);
+        super(NAME, NatsKeys.Egress.class);
     }
 
     @Override

@@ -21,11 +21,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 
 /** Subscriptions, and durable consumers of JetStream, which are acknowledged when the broker has a message. */
 final class NatsIn extends NatsLink {
@@ -44,7 +44,7 @@ final class NatsIn extends NatsLink {
 
     @Override
     public void begin() throws Exception {
-        List<Table> entries = site.settings().entries();
+        List<Table> entries = site.settings().tables("entries");
         for (int i = 0; i < entries.size(); i++) {
             Table entry = entries.get(i);
             Source source = new Source(

@@ -3,12 +3,13 @@ package org.rmqtt.bridge.nats;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.NatsKeys;
 
 /** rmqtt-bridge-ingress-nats: subscribes to subjects, or reads durable consumers. */
 @Component(
@@ -22,7 +23,7 @@ public final class NatsIngress extends BridgePlugin {
 
     /** Without bridges so far. */
     public NatsIngress() {
-        super(NAME);
+        super(NAME, NatsKeys.Ingress.class);
     }
 
     @Override
@@ -32,6 +33,6 @@ public final class NatsIngress extends BridgePlugin {
 
     @Override
     protected boolean isShared(Table bridge) {
-        return bridge.entries().stream().allMatch(entry -> entry.has("remote.group"));
+        return bridge.tables("entries").stream().allMatch(entry -> entry.has("remote.group"));
     }
 }

@@ -12,13 +12,13 @@ import io.nats.client.support.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.ServerUrl;
-import org.rmqtt.bridge.settings.Table;
 
 /** A connection that the library does not make again: it would send newer messages before those that were lost. */
 abstract class NatsLink implements Link, ErrorListener {

@@ -62,7 +62,7 @@ final class NatsOut extends NatsLink {
     NatsOut(Site site) {
         super(site);
         missing = new MissingDestinations(site.timeout());
-        entries = site.settings().entries().stream()
+        entries = site.settings().tables("entries").stream()
                 .map(entry -> new Entry(
                         new Placeholders(entry.text("remote.topic")),
                         entry.flag("remote.jetstream"),

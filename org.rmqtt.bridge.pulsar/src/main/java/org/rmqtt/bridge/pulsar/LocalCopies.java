@@ -16,11 +16,11 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 
 /** What one entry makes of a message of Pulsar: its topics here, and the part of its payload. */
 final class LocalCopies {

@@ -19,10 +19,10 @@ import org.apache.pulsar.client.api.RegexSubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionInitialPosition;
 import org.apache.pulsar.client.api.SubscriptionMode;
 import org.apache.pulsar.client.api.SubscriptionType;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
 
 /** A consumer for each entry, which acknowledges what the broker has. */
 final class PulsarIn extends PulsarLink {
@@ -46,7 +46,7 @@ final class PulsarIn extends PulsarLink {
 
     @Override
     String someTopic() {
-        return site.settings().entries().stream()
+        return site.settings().tables("entries").stream()
                 .flatMap(entry -> topics(entry).stream())
                 .findFirst()
                 .orElse("rmqtt");
@@ -55,7 +55,7 @@ final class PulsarIn extends PulsarLink {
     @Override
     public void begin() throws Exception {
         consumers.clear();
-        List<Table> entries = site.settings().entries();
+        List<Table> entries = site.settings().tables("entries");
         for (int i = 0; i < entries.size(); i++) {
             Table entry = entries.get(i);
             List<String> named = topics(entry);

@@ -3,12 +3,13 @@ package org.rmqtt.bridge.pulsar;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Table;
+import org.rmqtt.bridge.settings.PulsarKeys;
 
 /** rmqtt-bridge-ingress-pulsar: consumes messages. */
 @Component(
@@ -22,7 +23,7 @@ public final class PulsarIngress extends BridgePlugin {
 
     /** Without bridges so far. */
     public PulsarIngress() {
-        super(NAME);
+        super(NAME, PulsarKeys.Ingress.class);
     }
 
     @Override
@@ -32,7 +33,7 @@ public final class PulsarIngress extends BridgePlugin {
 
     @Override
     protected boolean isShared(Table bridge) {
-        return bridge.entries().stream()
+        return bridge.tables("entries").stream()
                 .allMatch(entry -> !entry.text("remote.subscription_type").equals("exclusive"));
     }
 }

@@ -14,12 +14,12 @@ import org.apache.pulsar.client.api.ClientBuilder;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.apache.pulsar.client.api.PulsarClientException;
 import org.apache.pulsar.client.api.SizeUnit;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.ServerUrl;
-import org.rmqtt.bridge.settings.Table;
 
 /** A client of Pulsar, which connects again and sends again by itself. */
 abstract class PulsarLink implements Link {

@@ -19,13 +19,13 @@ import org.apache.pulsar.client.api.CompressionType;
 import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.ProducerAccessMode;
 import org.apache.pulsar.client.api.TypedMessageBuilder;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.Table;
 
 /** A producer for each entry and topic. */
 final class PulsarOut extends PulsarLink {
@@ -50,7 +50,7 @@ final class PulsarOut extends PulsarLink {
 
     PulsarOut(Site site) {
         super(site);
-        entries = site.settings().entries().stream()
+        entries = site.settings().tables("entries").stream()
                 .map(entry -> new Entry(
                         entry,
                         new Placeholders(entry.text("remote.topic")),

@@ -7,6 +7,7 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.settings.ReductKeys;
 
 /** rmqtt-bridge-egress-reductstore: writes records. */
 @Component(
@@ -19,7 +20,7 @@ public final class ReductEgress extends BridgePlugin {
 
     /** Without bridges so far. */
     public ReductEgress() {
-        super(NAME);
+        super(NAME, ReductKeys.Egress.class);
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Link;
@@ -20,7 +21,6 @@ import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.ServerUrl;
-import org.rmqtt.bridge.settings.Table;
 
 /** The connection to a server, which has its buckets made and is asked now and then whether it is there. */
 final class ReductLink implements Link {
@@ -36,7 +36,7 @@ final class ReductLink implements Link {
 
     ReductLink(Site site) {
         this.site = site;
-        labels = site.settings().entries().stream().map(Labels::new).toList();
+        labels = site.settings().tables("entries").stream().map(Labels::new).toList();
     }
 
     @Override
@@ -64,7 +64,7 @@ final class ReductLink implements Link {
     public void begin() throws Exception {
         Map<String, BatchWriter> byPath = new HashMap<>();
         writers.clear();
-        for (Table entry : site.settings().entries()) {
+        for (Table entry : site.settings().tables("entries")) {
             String bucket = "b/" + entry.text("remote.bucket");
             long quota = entry.size("remote.quota_size");
             // it is there already, or the token may write to it and no more

@@ -1,12 +1,15 @@
 package org.rmqtt.bridge.settings;
 
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import org.rmqtt.api.mqtt.Topics;
 
 /** A text with placeholders such as <code>${local.topic}</code>. What is put in is never read as a placeholder. Immutable. */
 public final class Placeholders {
+    /** The placeholders that an outgoing message fills. */
+    static final String[] OF_MESSAGE = {"local.topic", "clientid", "username", "node", "level.N"};
+
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([^}]*)}");
 
     /** One more than there are names. */
@@ -41,16 +44,26 @@ public final class Placeholders {
         return text.toString();
     }
 
-    /** Checks that a text has only these; {@code N} stands for a number and {@code NAME} for anything. */
-    static Consumer<String> only(String... known) {
+    /** Returns true if a text has only these, and throws otherwise; {@code N} stands for a number and {@code NAME} for anything. */
+    static boolean check(String text, String... known) {
         String form = String.join("|", known)
                 .replace(".", "\\.")
                 .replace("NAME", ".+")
                 .replace("N", "[1-9]\\d?");
-        return text -> new Placeholders(text)
-                .names.stream().filter(name -> !name.matches(form)).findFirst().ifPresent(name -> {
-                    throw new IllegalArgumentException(
-                            "unknown placeholder ${" + name + "}; allowed: ${" + String.join("}, ${", known) + "}");
-                });
+        for (String name : new Placeholders(text).names) {
+            if (!name.matches(form)) {
+                throw new IllegalArgumentException(
+                        "unknown placeholder ${" + name + "}; allowed: ${" + String.join("}, ${", known) + "}");
+            }
+        }
+        return true;
+    }
+
+    /** As {@link #check}, for a text that must yield a topic name. */
+    static boolean checkTopic(String text, String... known) {
+        if (check(text, known) && !Topics.isValidName(new Placeholders(text).fill(name -> "x"))) {
+            throw new IllegalArgumentException("it must be a topic without wildcards");
+        }
+        return true;
     }
 }

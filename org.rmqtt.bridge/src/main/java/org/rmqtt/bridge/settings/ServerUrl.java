@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.rmqtt.api.config.Table;
 
 /**
  * The address of a server, without its credentials.

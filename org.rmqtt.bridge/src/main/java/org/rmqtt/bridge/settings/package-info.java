@@ -1,6 +1,6 @@
-/** The keys of all bridges with their defaults, in one place. The loader of the configuration has a copy of this package. */
+/** The declared keys of all bridges, and the parsers of their values. The configuration loader loads these classes from the jar. */
 @Export
-@Version("1.1.0")
+@Version("2.0.0")
 package org.rmqtt.bridge.settings;
 
 import org.osgi.annotation.bundle.Export;

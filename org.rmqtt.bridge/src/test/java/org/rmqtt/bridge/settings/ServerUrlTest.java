@@ -23,7 +23,7 @@ class ServerUrlTest {
         "reductstore, servers, http://a:0, false"
     })
     void theCheckAcceptsWhatALinkCanConnectTo(String kind, String key, String address, boolean isValid) {
-        assertThat(Schemas.of("rmqtt-bridge-egress-" + kind)
+        assertThat(BridgeKeysTest.schema("rmqtt-bridge-egress-" + kind)
                         .read(Map.of("bridges.0." + key, address))
                         .findings())
                 .hasSize(isValid ? 0 : 1);

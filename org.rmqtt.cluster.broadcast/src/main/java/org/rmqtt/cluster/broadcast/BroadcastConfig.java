@@ -11,6 +11,7 @@ import org.rmqtt.api.config.Takes;
         name = "RMQTT broadcast cluster",
         description = "Cluster that needs no quorum. Changes apply live.")
 @MoreKeys(
+        checks = BroadcastStartCheck.class,
         withoutEffect = {
             @MoreKeys.NoEffect(names = "task_exec_queue_workers", why = "the session loops do the work"),
             @MoreKeys.NoEffect(names = "task_exec_queue_max", why = "queue.max_messages limits the queue for each node")

@@ -1,24 +1,25 @@
 package org.rmqtt.config.check;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.bridge.settings.Schema;
-import org.rmqtt.config.key.BridgeKeys;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
@@ -33,11 +34,11 @@ import org.rmqtt.config.toml.TomlLiteral;
 
 /** Prints what each key of a configuration does here, and what is wrong. */
 public final class ConfigCheck {
-    private static final int FIRST_OVERRIDE = 4;
+    private static final int FIRST_OVERRIDE = 5;
     private static final int SHOWN_CHARS = 100;
 
-    private final Manual manual = new Manual("configuration-reference.md");
-    private final Manual bridges = new Manual("bridges.md");
+    private final Manual manual;
+    private final Map<String, Descriptions> descriptions = new HashMap<>();
     private final List<Problem> problems = new ArrayList<>();
     private final PrintStream out;
     private final PluginCatalog catalog;
@@ -46,18 +47,20 @@ public final class ConfigCheck {
     private ConfigCheck(PrintStream out, PluginCatalog catalog) throws IOException {
         this.out = out;
         this.catalog = catalog;
+        try (InputStream page = ConfigCheck.class.getResourceAsStream("/configuration-reference.md")) {
+            manual = new Manual(page.readAllBytes());
+        }
     }
 
     /**
      * Checks.
      *
      * @param arguments the file or an empty text, the data folder, the names of all plug-ins with commas, the resources that are
-     *     bundles with commas, and {@code key=value} for each option
+     *     bundles with commas, the plug-in directory or an empty text, and {@code key=value} for each option
      * @return 0 if all is well, 1 with warnings, 2 with errors
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) throws IOException {
-        ConfigCheck check = new ConfigCheck(
-                out, PluginCatalog.inResources(ConfigCheck.class.getClassLoader(), List.of(arguments[3].split(","))));
+        ConfigCheck check = new ConfigCheck(out, catalog(arguments[3], arguments[4]));
         Map<String, String> options = Arrays.stream(arguments)
                 .skip(FIRST_OVERRIDE)
                 .map(each -> each.split("=", 2))
@@ -76,6 +79,13 @@ public final class ConfigCheck {
         return check.sumUp();
     }
 
+    static PluginCatalog catalog(String resources, String pluginsDir) {
+        return PluginCatalog.inResources(
+                ConfigCheck.class.getClassLoader(),
+                List.of(resources.split(",")),
+                pluginsDir.isEmpty() ? null : pluginsDir);
+    }
+
     private void read(Sources sources, List<String> bundled) {
         loaded = Loader.load(sources, catalog);
         Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
@@ -85,6 +95,7 @@ public final class ConfigCheck {
         started.addAll(List.of((String[]) plugins.get("default_startups")));
         List.of((String[]) plugins.getOrDefault("disabled_default_startups", new String[0]))
                 .forEach(started::remove);
+        started.addAll(catalog.startedByDeployment());
         Set<String> there = new TreeSet<>(bundled);
         there.addAll(DefaultPlugins.OF_THE_CORE);
 
@@ -93,10 +104,10 @@ public final class ConfigCheck {
                 .forEach((plugin, files) -> files.forEach(file -> print(
                         file,
                         started.contains(plugin) ? "" : " (plug-in not started)",
-                        path -> ofPlugin(plugin, path, file.values().get(path)))));
+                        path -> ofPlugin(plugin, path))));
         line("plug-ins: " + String.join(", ", started));
         problems.addAll(loaded.problems());
-        problems.addAll(StartProblems.of(loaded, started, there));
+        problems.addAll(StartProblems.of(loaded, catalog, started, there));
     }
 
     /** {@code meanings} gives null for a key that is not known, whose value may be a secret under a wrong name. */
@@ -132,50 +143,51 @@ public final class ConfigCheck {
                     .map(listener -> meaning(
                             Catalog.listener().key(listener.key()),
                             Catalog.LISTENER_PID + "~" + listener.kind() + "." + listener.name(),
-                            "# listener ",
-                            listener.key()))
+                            key -> documented("# listener ", listener.key())))
                     .orElse(null);
         }
         Section section = Catalog.main().get(parts[0]);
-        return section == null ? null : meaning(section.key(parts[1]), section.pid(), " " + parts[0], path);
+        return section == null
+                ? null
+                : meaning(section.key(parts[1]), section.pid(), key -> documented(" " + parts[0], path));
     }
 
-    private String ofPlugin(String plugin, String path, Object value) {
-        if (BridgeKeys.has(plugin)) {
-            return ofBridge(plugin, path, value);
-        }
+    private String ofPlugin(String plugin, String path) {
         Section section = catalog.of(plugin);
-        return section == null ? null : meaning(section.key(path), section.pid(), "# " + plugin + ".toml", path);
+        return section == null
+                ? null
+                : meaning(section.key(path), section.pid(), key -> {
+                    String text = documented("# " + plugin + ".toml", path);
+                    return text.isEmpty() ? declared(plugin, section, key) : text;
+                });
     }
 
-    private String meaning(Key key, String pid, String heading, String path) {
+    private String documented(String heading, String path) {
+        return Objects.toString(manual.of(each -> each.contains(heading), path), "");
+    }
+
+    private String declared(String plugin, Section section, DeclaredKey key) {
+        return catalog.declaration(plugin)
+                .map(jar -> descriptions
+                        .computeIfAbsent(plugin, any -> new Descriptions(jar, section.schema()))
+                        .of(key))
+                .orElse("");
+    }
+
+    private String meaning(DeclaredKey key, String pid, Function<DeclaredKey, String> descriptionOf) {
         if (key == null) {
             return null;
         }
         if (!key.acts()) {
-            return "no effect: " + key.meaning();
+            return "no effect: " + key.whyIgnored();
         }
         Value value = loaded.values().getOrDefault(pid, Map.of()).get(key.name());
-        String text = Objects.requireNonNullElse(manual.of(each -> each.contains(heading), path), "in effect");
+        String description = descriptionOf.apply(key);
+        String text = description.isEmpty() ? "in effect" : description;
         return value == null || value.source().compareTo(Value.Source.FILE) <= 0
                 ? text
                 : "overridden by the " + (value.source() == Value.Source.ENVIRONMENT ? "environment" : "command line")
                         + "; " + text;
-    }
-
-    private String ofBridge(String plugin, String path, Object value) {
-        for (Schema.Finding found : BridgeKeys.findings(plugin, Map.of(path, value))) {
-            if (found.path().equals(path) && found.kind() != Schema.Kind.WRONG) {
-                return found.kind() == Schema.Kind.UNKNOWN
-                        ? null
-                        : found.text().substring(found.text().indexOf("no effect"));
-            }
-        }
-        String kind = "## " + plugin.substring(plugin.lastIndexOf('-') + 1);
-        String key = path.replaceFirst("bridges\\.\\d+\\.(entries\\.\\d+\\.)?", "");
-        return Objects.requireNonNullElse(
-                bridges.of(heading -> heading.equalsIgnoreCase(kind) || heading.contains("all bridges"), key),
-                "in effect");
     }
 
     private int sumUp() {

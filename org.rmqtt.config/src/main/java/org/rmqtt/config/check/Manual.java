@@ -2,8 +2,6 @@ package org.rmqtt.config.check;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -19,31 +17,33 @@ final class Manual {
 
     private final List<Row> rows = new ArrayList<>();
 
-    /** One page of docs/. */
-    Manual(String page) throws IOException {
-        try (InputStream in = Manual.class.getResourceAsStream("/" + page)) {
-            String heading = "";
-            List<String> columns = List.of();
-            for (String line : new String(in.readAllBytes(), UTF_8).lines().toList()) {
-                List<String> cells = Arrays.stream(line.split("(?<!\\\\)\\|", -1))
-                        .map(String::strip)
-                        .toList();
-                if (line.startsWith("#")) {
-                    heading = line;
-                } else if (line.startsWith("| key")) {
-                    columns = cells;
-                } else if (line.isEmpty()) {
-                    columns = List.of();
-                } else if (line.startsWith("| `") && !columns.isEmpty()) {
-                    add(heading, columns, cells);
-                }
+    /** One Markdown page. */
+    Manual(byte[] page) {
+        String heading = "";
+        List<String> columns = List.of();
+        for (String line : new String(page, UTF_8).lines().toList()) {
+            List<String> cells = Arrays.stream(line.split("(?<!\\\\)\\|", -1))
+                    .map(String::strip)
+                    .toList();
+            if (line.startsWith("#")) {
+                heading = line;
+            } else if (line.startsWith("| key")) {
+                columns = cells;
+            } else if (line.isEmpty()) {
+                columns = List.of();
+            } else if (line.startsWith("| `") && !columns.isEmpty() && cells.size() >= columns.size()) {
+                add(heading, columns, cells);
             }
         }
     }
 
     private void add(String heading, List<String> columns, List<String> cells) {
-        String text = cells.get(Math.max(
-                columns.indexOf("effect"), Math.max(columns.indexOf("meaning"), columns.indexOf("description"))));
+        int column = Math.max(
+                columns.indexOf("effect"), Math.max(columns.indexOf("meaning"), columns.indexOf("description")));
+        if (column < 0) {
+            return;
+        }
+        String text = cells.get(column);
         String there = columns.contains("RMQTT") ? cells.get(columns.indexOf("RMQTT")) : "";
         if (!there.matches("|-|ours|(the )?same")) {
             text += " (RMQTT: " + there + ")";

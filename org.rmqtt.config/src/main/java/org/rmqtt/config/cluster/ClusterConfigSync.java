@@ -28,7 +28,6 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
-import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig;
@@ -315,7 +314,8 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     @Override
     public CompletionStage<Long> configure(String author, String plugin, Map<String, ?> properties) {
         Map<String, String> values = new HashMap<>();
-        properties.forEach((key, value) -> values.put(plugin + "/" + key, SettingsScope.encode(plugin, key, value)));
+        properties.forEach((key, value) ->
+                values.put(plugin + "/" + key, SettingsScope.encode(node.catalog(), plugin, key, value)));
         return change(author, SETTINGS, values);
     }
 

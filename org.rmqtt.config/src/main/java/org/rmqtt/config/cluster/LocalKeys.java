@@ -2,14 +2,14 @@ package org.rmqtt.config.cluster;
 
 import java.util.Arrays;
 import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.rmqtt.api.config.DefaultPlugins;
 
 /** Tells the keys that may differ between nodes. They are neither shared nor compared. Immutable. */
 final class LocalKeys {
-    /** These plug-ins have the node's place in the cluster and its storage. */
-    private static final Pattern PLUGINS =
-            Pattern.compile("(?:plugins|settings)/rmqtt-(?:cluster-\\w+|session-storage[\\w-]*)(?:/.*)?");
+    private static final Pattern OF_PLUGIN = Pattern.compile("(?:plugins|settings)/([^/]+)(?:/.*)?");
 
     private static final Pattern ADDRESSES_AND_PATHS = Pattern.compile(
             "settings/[^/]+/(?:.*[._])?(?:laddr|dir|path|file|location|tls\\.(?:cert|key|ca)|root_cert|client_cert|client_key)");
@@ -28,7 +28,8 @@ final class LocalKeys {
     }
 
     boolean contains(String key) {
-        return PLUGINS.matcher(key).matches()
+        Matcher plugin = OF_PLUGIN.matcher(key);
+        return plugin.matches() && DefaultPlugins.isNodeLocal(plugin.group(1))
                 || ADDRESSES_AND_PATHS.matcher(key).matches()
                 || configured.stream().anyMatch(pattern -> pattern.matcher(key).matches());
     }

@@ -5,21 +5,21 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.config.toml.Canonical;
 
 /** The settings of all plug-ins, as {@code plug-in/key}. Thread-safe. */
 final class SettingsScope implements ConfigScope {
-    private static final String PIDS = "org.rmqtt.";
-
     private final NodeProperties node;
     private final KeyCatalog keys;
     private Map<String, Map<String, Object>> source;
@@ -43,7 +43,8 @@ final class SettingsScope implements ConfigScope {
             now.forEach((pid, properties) -> {
                 if (isOfPlugin(pid)) {
                     String plugin = pid.substring("org.".length()).replace('.', '-');
-                    properties.forEach((key, value) -> all.put(plugin + "/" + key, encode(plugin, key, value)));
+                    properties.forEach(
+                            (key, value) -> all.put(plugin + "/" + key, encode(node.catalog(), plugin, key, value)));
                 }
             });
             values = Map.copyOf(all);
@@ -52,18 +53,19 @@ final class SettingsScope implements ConfigScope {
         return values;
     }
 
-    private static boolean isOfPlugin(String pid) {
-        return pid.startsWith(PIDS)
+    private boolean isOfPlugin(String pid) {
+        return node.catalog().pluginOf(pid).isPresent()
                 && !pid.contains("~")
                 && Catalog.main().values().stream()
                         .noneMatch(section -> section.pid().equals(pid));
     }
 
     /** Rules lose their spacing, as they do on their way through a file. */
-    static String encode(String plugin, String key, Object value) {
-        boolean areRules = AclRules.is(plugin, key)
-                && AclRules.flaws(AclRules.texts(value)).stream().noneMatch(AclRules.Flaw::isFatal);
-        return Canonical.of(areRules ? AclRules.texts(AclRules.forFile(value)) : value);
+    static String encode(PluginCatalog catalog, String plugin, String key, Object value) {
+        return Canonical.of(Optional.ofNullable(catalog.of(plugin))
+                .flatMap(section -> section.ruleList(key))
+                .<Object>map(list -> RuleLists.texts(list, RuleLists.forFile(list, value)))
+                .orElse(value));
     }
 
     @Override
@@ -91,7 +93,7 @@ final class SettingsScope implements ConfigScope {
         Map<String, Map<String, Object>> byPlugin = new TreeMap<>();
         changes.forEach((path, value) -> {
             String[] parts = path.split("/", 2);
-            if (parts.length < 2 || !parts[0].matches("rmqtt-[\\w-]+") || !isOfPlugin(KeyCatalog.pid(parts[0]))) {
+            if (parts.length < 2 || !parts[0].matches("[\\w-]+") || !isOfPlugin(KeyCatalog.pid(parts[0]))) {
                 throw new IllegalArgumentException(path + " is not a plug-in setting");
             }
             byPlugin.computeIfAbsent(parts[0], plugin -> new TreeMap<>())

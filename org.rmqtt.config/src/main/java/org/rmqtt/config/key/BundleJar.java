@@ -1,9 +1,13 @@
 package org.rmqtt.config.key;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.jar.Attributes;
 import java.util.jar.JarFile;
+import java.util.jar.Manifest;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipInputStream;
@@ -16,9 +20,27 @@ interface BundleJar {
     /** The bytes of an entry, or null if there is none. */
     byte[] read(String entry) throws IOException;
 
-    /** The manifest, or null. */
-    default byte[] manifest() throws IOException {
-        return read(JarFile.MANIFEST_NAME);
+    /** Opens the jar from its beginning. */
+    InputStream open() throws IOException;
+
+    /** The main section of the manifest. The manifest comes first, so this is quicker than opening the index. */
+    default Attributes headers() throws IOException {
+        byte[] manifest = scan(JarFile.MANIFEST_NAME);
+        return manifest == null
+                ? new Attributes()
+                : new Manifest(new ByteArrayInputStream(manifest)).getMainAttributes();
+    }
+
+    /** As {@link #read}, by going through the entries in order. */
+    default byte[] scan(String entry) throws IOException {
+        try (ZipInputStream jar = new ZipInputStream(open())) {
+            for (ZipEntry each = jar.getNextEntry(); each != null; each = jar.getNextEntry()) {
+                if (each.getName().equals(entry)) {
+                    return jar.readAllBytes();
+                }
+            }
+            return null;
+        }
     }
 
     /** One that is a file. */
@@ -26,6 +48,11 @@ interface BundleJar {
         @Override
         public String name() {
             return file.getFileName().toString();
+        }
+
+        @Override
+        public InputStream open() throws IOException {
+            return Files.newInputStream(file);
         }
 
         @Override
@@ -45,19 +72,17 @@ interface BundleJar {
         }
 
         @Override
-        public byte[] read(String entry) throws IOException {
+        public InputStream open() throws IOException {
             InputStream in = loader.getResourceAsStream(resource);
             if (in == null) {
                 throw new IOException("resource not found: " + resource);
             }
-            try (ZipInputStream jar = new ZipInputStream(in)) {
-                for (ZipEntry each = jar.getNextEntry(); each != null; each = jar.getNextEntry()) {
-                    if (each.getName().equals(entry)) {
-                        return jar.readAllBytes();
-                    }
-                }
-                return null;
-            }
+            return in;
+        }
+
+        @Override
+        public byte[] read(String entry) throws IOException {
+            return scan(entry);
         }
     }
 }

@@ -2,6 +2,7 @@ package org.rmqtt.config.key;
 
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.ValueType;
 
 /**
@@ -168,14 +169,15 @@ public final class Catalog {
     private static final Map<String, Section> OF_THE_CORE = Map.of(
             "rmqtt-retainer",
             new Section(
-                            "org.rmqtt.retainer",
-                            Key.of("max_retained_messages", COUNT),
-                            Key.of("max_payload_size", new ValueType.Size("0", "256MB", false)),
-                            Key.of("retained_message_ttl", LIFETIME),
-                            Key.of("storage.type", new ValueType.OneOf("disk", "sled", "ram", "redis")),
-                            Key.without("batch_messages_limit", "messages are sent as fast as the client accepts them"),
-                            Key.without("backend_timeout", NO_STORE))
-                    .withoutFamily("storage\\.(sled|redis)\\..+", NO_STORE),
+                    "org.rmqtt.retainer",
+                    Key.of("max_retained_messages", COUNT),
+                    Key.of("max_payload_size", new ValueType.Size("0", "256MB", false)),
+                    Key.of("retained_message_ttl", LIFETIME),
+                    Key.of("storage.type", new ValueType.OneOf("disk", "sled", "ram", "redis")),
+                    Key.without("batch_messages_limit", "messages are sent as fast as the client accepts them"),
+                    Key.without("backend_timeout", NO_STORE),
+                    Key.without("storage.sled.*", NO_STORE),
+                    Key.without("storage.redis.*", NO_STORE)),
             "rmqtt-shared-subscription",
             new Section(
                     "org.rmqtt.shared.subscription",
@@ -190,6 +192,17 @@ public final class Catalog {
                                     "hash_clientid",
                                     "hash_topic")),
                     Key.of("sticky_cache_size", POSITIVE)));
+
+    /** Defaults and descriptions are those of the components' settings interfaces. */
+    private static final class Key {
+        static DeclaredKey of(String name, ValueType type) {
+            return new DeclaredKey(name, type, null, "");
+        }
+
+        static DeclaredKey without(String name, String why) {
+            return DeclaredKey.ignored(name, why);
+        }
+    }
 
     private Catalog() {}
 

@@ -1,153 +1,131 @@
 package org.rmqtt.config.key;
 
-import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.jar.Manifest;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 
 /**
- * The keys that the plug-ins of the broker bring: the header {@value MoreKeys#HEADER} of a bundle names their settings interfaces.
- * These are read from the jars, each when it is asked for first, since files are checked before plug-ins are installed and without
- * the framework. No code of a plug-in runs. Thread-safe.
+ * The keys that plug-ins declare with the header {@value MoreKeys#HEADER}, whether they are shipped or in the plug-in directory.
+ * They are read from the jars, since files are checked before plug-ins are installed and without the framework. Of a plug-in's code
+ * only its declared checks run. Thread-safe.
+ *
+ * <p>A method throws an {@link IllegalArgumentException} that names the jar if a shipped one cannot be read.
  */
 public final class PluginCatalog {
     /** The framework property in which the launcher names the folder with the bundles. */
     public static final String FOLDER = "rmqtt.bundles.dir";
 
+    /** The framework property in which the launcher names the plug-in directory. */
+    public static final String DEPLOYED = "felix.fileinstall.dir";
+
     private static final String OURS = "org.rmqtt.";
 
-    /** No plug-ins, and slow to open for their many entries. */
+    /** No plug-ins, and with large manifests. */
     private static final String LIBRARIES = "org.rmqtt.lib.";
 
-    /** Those whose manifests have not been read. */
-    private final List<BundleJar> unread = new ArrayList<>();
+    private final List<BundleJar> jars;
+    private final DeployedJars deployed;
 
-    private final Map<String, Declaration> declarations = new HashMap<>();
-    private final Map<String, Section> sections = new HashMap<>();
+    /** Null until the manifests have been read. */
+    private Map<String, Declaration> shipped;
 
-    private record Declaration(BundleJar jar, String type) {}
+    private PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
+        jars = bundles.filter(jar -> jar.name().startsWith(OURS)
+                        && !jar.name().startsWith(LIBRARIES)
+                        && jar.name().endsWith(".jar"))
+                .toList();
+        deployed = new DeployedJars(pluginsDir);
+        deployed.refresh();
+    }
 
-    private PluginCatalog() {}
-
-    /** For the bundles in a folder; without one, null, only the keys of the core are known. */
-    public static PluginCatalog inFolder(String folder) {
-        PluginCatalog catalog = new PluginCatalog();
+    /** For the shipped bundles in a folder, and those in the plug-in directory. Either may be null. */
+    public static PluginCatalog inFolder(String folder, String pluginsDir) {
         String[] names = folder == null ? null : new File(folder).list();
-        if (names != null) {
-            for (String name : names) {
-                catalog.add(new BundleJar.Unpacked(Path.of(folder, name)));
-            }
-        }
-        return catalog;
+        return new PluginCatalog(
+                Stream.ofNullable(names).flatMap(Stream::of).map(name -> new BundleJar.Unpacked(Path.of(folder, name))),
+                pluginsDir);
     }
 
-    /** For bundles that are resources of a class loader. */
-    public static PluginCatalog inResources(ClassLoader loader, List<String> resources) {
-        PluginCatalog catalog = new PluginCatalog();
-        resources.forEach(resource -> catalog.add(new BundleJar.Packed(loader, resource)));
-        return catalog;
+    /** The same for shipped bundles that are resources of a class loader. */
+    public static PluginCatalog inResources(ClassLoader loader, List<String> resources, String pluginsDir) {
+        return new PluginCatalog(
+                resources.stream().map(resource -> new BundleJar.Packed(loader, resource)), pluginsDir);
     }
 
-    private void add(BundleJar jar) {
-        String name = jar.name();
-        if (name.startsWith(OURS) && !name.startsWith(LIBRARIES) && name.endsWith(".jar")) {
-            unread.add(jar);
-        }
+    /** Reads the plug-in directory again; true if its declarations may have changed. */
+    public synchronized boolean refresh() {
+        return deployed.refresh();
     }
 
-    /**
-     * The keys of a plug-in, or null if it brings none.
-     *
-     * @throws IllegalArgumentException if a jar cannot be read; the message names it
-     */
-    public synchronized Section of(String plugin) {
-        Section section = sections.getOrDefault(plugin, Catalog.ofTheCore(plugin));
-        Declaration declaration = section == null ? find(plugin) : null;
-        if (declaration != null) {
-            try {
-                section = Section.of(
-                        KeyCatalog.pid(plugin), new Interfaces(declaration.jar()).loadClass(declaration.type()));
-            } catch (ClassNotFoundException e) {
-                throw unreadable(declaration.jar(), e);
-            }
-            sections.put(plugin, section);
-        }
-        return section;
+    /** The keys of a plug-in, or null if it declares none. */
+    public Section of(String plugin) {
+        Section ofTheCore = Catalog.ofTheCore(plugin);
+        return ofTheCore != null
+                ? ofTheCore
+                : declaration(plugin).map(Declaration::section).orElse(null);
     }
 
-    private Declaration find(String plugin) {
-        while (!declarations.containsKey(plugin) && !unread.isEmpty()) {
-            int next = likeliest(KeyCatalog.pid(plugin));
-            BundleJar jar = unread.get(next);
-            try {
-                declare(jar);
-            } catch (IOException e) {
-                throw unreadable(jar, e);
-            }
-            unread.remove(next);
-        }
-        return declarations.get(plugin);
+    /** Where a plug-in declares its keys. A shipped plug-in's declaration cannot be replaced. */
+    public synchronized Optional<Declaration> declaration(String plugin) {
+        return Optional.ofNullable(shipped().get(plugin)).or(() -> deployed.declarations()
+                .filter(each -> each.plugin().equals(plugin))
+                .findFirst());
     }
 
-    /** Most bundles are named as the PID of their plug-in, and a start should not open the others. */
-    private int likeliest(String pid) {
-        String beginning = pid + "-";
-        int index = unread.size() - 1;
-        while (index > 0 && !unread.get(index).name().startsWith(beginning)) {
-            index--;
-        }
-        return index;
+    /** The plug-in whose file holds the properties of a PID: any of this project, and others that declare their keys. */
+    public Optional<String> pluginOf(String pid) {
+        String plugin = pid.replaceFirst("^org\\.", "").replace('.', '-');
+        boolean isOfPlugin = pid.startsWith(OURS)
+                || KeyCatalog.pid(plugin).equals(pid) && declaration(plugin).isPresent();
+        return isOfPlugin ? Optional.of(plugin) : Optional.empty();
     }
 
-    private void declare(BundleJar jar) throws IOException {
-        byte[] manifest = jar.manifest();
-        String header = manifest == null
-                ? null
-                : new Manifest(new ByteArrayInputStream(manifest))
-                        .getMainAttributes()
-                        .getValue(MoreKeys.HEADER);
-        if (header != null) {
-            for (String clause : header.split(",")) {
-                String[] parts = clause.split("=", 2);
-                if (parts.length < 2) {
-                    throw new IOException(MoreKeys.HEADER + " is invalid: expected plug-in=interface, found " + clause);
+    /** The shipped plug-ins that declare keys. */
+    public synchronized Set<String> shippedPlugins() {
+        return shipped().keySet();
+    }
+
+    /** The plug-ins that get a configuration even without a file. */
+    public synchronized List<String> alwaysConfigured() {
+        return Stream.concat(shipped().values().stream(), deployed.declarations())
+                .filter(Declaration::isAlwaysConfigured)
+                .map(Declaration::plugin)
+                .toList();
+    }
+
+    /** The plug-ins that declare keys, and start because their jars are in the plug-in directory. */
+    public synchronized List<String> startedByDeployment() {
+        return deployed.declarations()
+                .filter(Declaration::isOnlyPlugin)
+                .map(Declaration::plugin)
+                .toList();
+    }
+
+    /** A message for each jar in the plug-in directory whose declarations cannot be read. */
+    public synchronized List<String> failures() {
+        return deployed.failures();
+    }
+
+    private Map<String, Declaration> shipped() {
+        if (shipped == null) {
+            Map<String, Declaration> all = new TreeMap<>();
+            for (BundleJar jar : jars) {
+                try {
+                    Declaration.of(jar).forEach(each -> all.put(each.plugin(), each));
+                } catch (IOException e) {
+                    throw Declaration.unreadable(jar, e);
                 }
-                declarations.put(parts[0].strip(), new Declaration(jar, parts[1].strip()));
             }
+            shipped = all;
         }
-    }
-
-    private static IllegalArgumentException unreadable(BundleJar jar, Exception cause) {
-        return new IllegalArgumentException("failed to read the keys declared in " + jar.name() + ": " + cause, cause);
-    }
-
-    /** Loads from one jar; the annotations are those of the API that this bundle sees. */
-    private static final class Interfaces extends ClassLoader {
-        private final BundleJar jar;
-
-        Interfaces(BundleJar jar) {
-            super(MoreKeys.class.getClassLoader());
-            this.jar = jar;
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            try {
-                byte[] bytes = jar.read(name.replace('.', '/') + ".class");
-                if (bytes == null) {
-                    throw new ClassNotFoundException(name);
-                }
-                return defineClass(name, bytes, 0, bytes.length);
-            } catch (IOException e) {
-                throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
-            }
-        }
+        return shipped;
     }
 }

@@ -1,89 +1,89 @@
 package org.rmqtt.config.key;
 
-import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.regex.Pattern;
+import java.util.Optional;
 import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.MoreKeys;
 
-/** The keys of one PID. */
-public final class Section {
-    private final String pid;
-    private final Map<String, Key> keys = new LinkedHashMap<>();
-    private final Map<String, String> aliases = new LinkedHashMap<>();
-    private final Map<Pattern, Key> families = new LinkedHashMap<>();
-
-    Section(String pid, Key... keys) {
-        this.pid = pid;
-        Arrays.stream(keys).forEach(this::add);
-    }
-
-    /** The keys that a settings interface declares, as methods and with {@link MoreKeys}. */
-    static Section of(String pid, Class<?> settings) {
-        Section section = new Section(pid);
-        DeclaredKey.of(settings).forEach(key -> section.add(Key.of(key.name(), key.type())));
-        MoreKeys more = settings.getAnnotation(MoreKeys.class);
-        if (more != null) {
-            section.add(more);
-        }
-        return section;
-    }
-
-    private void add(Key key) {
-        keys.put(key.name(), key);
-    }
-
-    private void add(MoreKeys more) {
-        for (MoreKeys.Key key : more.keys()) {
-            add(Key.of(key.name(), DeclaredKey.of(key).type()));
-        }
-        for (MoreKeys.Key family : more.families()) {
-            families.put(
-                    Pattern.compile(family.name()),
-                    Key.of(family.name(), DeclaredKey.of(family).type()));
-        }
-        for (MoreKeys.NoEffect idle : more.withoutEffect()) {
-            for (String name : idle.names()) {
-                add(Key.without(name, idle.why()));
-            }
-            for (String form : idle.families()) {
-                withoutFamily(form, idle.why());
-            }
-        }
-        for (MoreKeys.Alias alias : more.aliases()) {
-            aliases.put(alias.name(), alias.of());
-        }
-    }
-
-    /** The same with keys whose names have a form, and which have no effect. */
-    Section withoutFamily(String form, String meaning) {
-        families.put(Pattern.compile(form), Key.without(form, meaning));
-        return this;
-    }
-
-    /** The PID, or the factory PID. */
-    public String pid() {
-        return pid;
+/**
+ * The keys of one PID.
+ *
+ * @param pid the PID, or the factory PID
+ */
+public record Section(String pid, KeySchema schema) {
+    Section(String pid, DeclaredKey... keys) {
+        this(pid, KeySchema.of(List.of(keys)));
     }
 
     /** The key of a name, or of another name for it; null if there is none. */
-    public Key key(String name) {
-        Key key = keys.get(aliases.getOrDefault(name, name));
-        if (key != null) {
-            return key;
-        }
-        for (Map.Entry<Pattern, Key> family : families.entrySet()) {
-            if (family.getKey().matcher(name).matches()) {
-                return new Key(name, family.getValue().type(), family.getValue().meaning());
-            }
-        }
-        return null;
+    public DeclaredKey key(String name) {
+        return schema.key(name);
     }
 
     /** All keys that have a name of their own. */
-    public Collection<Key> keys() {
-        return keys.values();
+    public Collection<DeclaredKey> keys() {
+        return schema.keys();
+    }
+
+    /** The declaration of a key that is a list of rules. */
+    public Optional<MoreKeys.RuleList> ruleList(String name) {
+        return schema.ruleLists().stream()
+                .filter(list -> list.name().equals(name))
+                .findFirst();
+    }
+
+    /** The text of a finding, with a suggestion if the key is unknown. */
+    public String explain(Finding finding) {
+        return finding.kind() == Finding.Kind.UNKNOWN
+                ? finding.text() + Nearest.hint(finding.path(), schema.beside(finding.path()))
+                : finding.text();
+    }
+
+    /** A value as Config Admin takes it, for a plug-in that converts it itself. */
+    public static Object plain(Object value) {
+        return value instanceof List<?> list
+                ? list.stream().map(String::valueOf).toArray(String[]::new)
+                : value;
+    }
+
+    /**
+     * Converts a value that is set at run time to what Config Admin gets.
+     *
+     * @param key a key of this section
+     * @throws IllegalArgumentException if the value is invalid; the message names the key and has no secret
+     */
+    public Object convert(DeclaredKey key, Object value) {
+        Optional<MoreKeys.RuleList> list = ruleList(key.name());
+        if (list.isPresent()) {
+            String[] rules = RuleLists.texts(list.get(), value);
+            reject(schema.read(Map.of(key.name(), rules)).findings().stream()
+                    .filter(finding -> finding.path().startsWith(key.name() + "."))
+                    .filter(finding -> finding.kind() != Finding.Kind.WARNING)
+                    .findFirst());
+            return rules;
+        }
+        if (schema.expandsVariables()) {
+            reject(schema.check(key.name(), value).filter(finding -> finding.kind() == Finding.Kind.INVALID));
+            return plain(value);
+        }
+        try {
+            return key.convert(value);
+        } catch (IllegalArgumentException e) {
+            String shown = KeyCatalog.isSecret(key.name(), value)
+                    ? "..."
+                    : KeyCatalog.withoutUrlSecrets(String.valueOf(value));
+            throw new IllegalArgumentException(key.name() + " = " + shown + ": " + e.getMessage(), e);
+        }
+    }
+
+    private static void reject(Optional<Finding> finding) {
+        if (finding.isPresent()) {
+            throw new IllegalArgumentException(finding.get().text());
+        }
     }
 }

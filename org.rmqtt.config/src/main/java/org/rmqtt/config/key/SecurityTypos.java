@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
 
 /** Finds misspelt names of security plug-ins and of their keys. Ignoring one would leave the broker open, so it is an error. */
@@ -25,7 +26,7 @@ public final class SecurityTypos {
 
     /** The key, or else the table, that an unknown key of a security plug-in may be meant to be. */
     public static Optional<String> key(String path, Section section) {
-        List<String> known = section.keys().stream().map(Key::name).toList();
+        List<String> known = section.keys().stream().map(DeclaredKey::name).toList();
         List<String> tables = known.stream()
                 .map(SecurityTypos::table)
                 .filter(table -> !table.equals(table(path)))

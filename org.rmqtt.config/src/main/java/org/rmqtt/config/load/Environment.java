@@ -8,8 +8,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
@@ -117,7 +117,7 @@ final class Environment {
         }
         String end = parts[2];
         String key = Catalog.listener().keys().stream()
-                .map(Key::name)
+                .map(DeclaredKey::name)
                 .filter(known -> end.endsWith("_" + flat(known)) && end.length() > known.length() + 1)
                 .max(Comparator.comparingInt(String::length))
                 .orElseGet(() -> end.substring(end.indexOf('_') + 1));

@@ -3,24 +3,39 @@ package org.rmqtt.config.load;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.AclRules;
+import org.rmqtt.api.config.MoreKeys;
 
 /**
  * A configuration as it goes to Config Admin.
  *
  * @param values by PID and property; the PID of a listener is the factory PID, a tilde and its name
  * @param problems what was found on the way
+ * @param builtInRules the rule lists that no source sets
  */
-public record Loaded(Map<String, Map<String, Value>> values, List<Problem> problems) {
+public record Loaded(Map<String, Map<String, Value>> values, List<Problem> problems, List<BuiltInRules> builtInRules) {
+    /** A rule list of a plug-in that has its built-in rules. */
+    public record BuiltInRules(String plugin, MoreKeys.RuleList key) {}
+
     /** Whether it can be used. */
     public boolean isUsable() {
         return problems.stream().noneMatch(problem -> problem.severity() == Problem.Severity.ERROR);
     }
 
-    /** Whether no source has access rules, so that the built-in ones apply. */
-    public boolean hasDefaultRules() {
-        return values.get(KeyCatalog.pid(AclRules.PLUGIN)).get(AclRules.KEY).source() == Value.Source.DEFAULT;
+    /** Why this must not replace an earlier configuration: it has lost rules, so that the built-in ones would apply. */
+    public Optional<String> lostRules(Loaded before) {
+        return builtInRules.stream()
+                .filter(rules -> {
+                    Value old = before.values
+                            .getOrDefault(KeyCatalog.pid(rules.plugin), Map.of())
+                            .get(rules.key.name());
+                    return old != null && old.source() != Value.Source.DEFAULT;
+                })
+                .findFirst()
+                .map(rules ->
+                        "the " + rules.key.name() + " of " + rules.plugin + ".toml were removed, and the built-in "
+                                + rules.key.name() + " " + rules.key.risk() + ". Set " + rules.key.name() + " = [...]");
     }
 
     /** The properties of each PID without their sources. */

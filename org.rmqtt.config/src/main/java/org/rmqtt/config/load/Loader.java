@@ -3,38 +3,38 @@ package org.rmqtt.config.load;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.rmqtt.api.cluster.Broadcast;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.bridge.settings.Schema;
-import org.rmqtt.config.key.AclRules;
-import org.rmqtt.config.key.BridgeKeys;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.ListenerPath;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.key.SecurityTypos;
-import org.rmqtt.config.key.TopicKeys;
 import org.rmqtt.config.load.Findings.Where;
 import org.rmqtt.config.load.Problem.Severity;
 import org.rmqtt.config.load.Value.Source;
 import org.rmqtt.config.toml.TomlFile;
-import org.rmqtt.topic.rule.Row;
 
 /** Makes one configuration of all sources: defaults, then files, then environment, then command line. Pure. */
 public final class Loader {
     private static final String LISTENER = "listener";
-    private static final Set<String> RAFT_OPTIONS =
-            Set.of("node_grpc_addrs", "raft_peer_addrs", "leader_id", "bootstrap_majority");
-    private static final String RAFT_PLUGIN = "rmqtt-cluster-raft";
     private static final String EVERYWHERE = "0.0.0.0:1883";
+
+    /** RMQTT's name for {@code http.laddr} in the file of a shipped plug-in. */
+    private static final String HTTP_ADDRESS = "http_laddr";
+
     private static final String HTTP_PID = "org.apache.felix.http";
 
     private final Sources sources;
@@ -65,13 +65,13 @@ public final class Loader {
         loader.files();
         loader.environment();
         loader.commandLine();
-        PluginFiles.check(sources, catalog, loader.started(), loader.hasDefaultRules(), loader.findings);
-        loader.bridges();
-        loader.topics();
+        List<Loaded.BuiltInRules> builtIn = loader.builtInRules();
+        PluginFiles.check(sources, catalog, loader.listed(), builtIn, loader.findings);
+        loader.keys.keySet().forEach(loader::checkAsWhole);
         loader.listeners();
         loader.http();
         loader.log();
-        return new Loaded(loader.values, loader.findings.inOrder());
+        return new Loaded(loader.values, loader.findings.inOrder(), builtIn);
     }
 
     private void defaults() {
@@ -79,23 +79,10 @@ public final class Loader {
         put("org.rmqtt.log", "to", "console", Source.DEFAULT);
         put("org.rmqtt.plugins", "default_startups", new String[0], Source.DEFAULT);
         put(HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
-        // so that its component never begins without those of a file, in another folder
-        put(KeyCatalog.pid("rmqtt-session-storage"), "storage.type", "disk", Source.DEFAULT);
-        // nor one of these, with a door open
-        put(KeyCatalog.pid(AclRules.PLUGIN), AclRules.KEY, AclRules.defaults(), Source.DEFAULT);
-        for (String plugin : List.of(
-                "rmqtt-auth-file",
-                "rmqtt-auth-http",
-                "rmqtt-auth-jwt",
-                "rmqtt-auth-ldap",
-                "rmqtt-auth-sql",
-                "rmqtt-ban",
-                Broadcast.PLUGIN,
-                "rmqtt-topic-rewrite",
-                "rmqtt-auto-subscription",
-                "rmqtt-p2p-messaging")) {
-            values.put(KeyCatalog.pid(plugin), new LinkedHashMap<>());
-        }
+        // their components require a configuration, so that they never start before their files are read
+        Stream.of(DefaultPlugins.FIRST, DefaultPlugins.SECURITY, catalog.alwaysConfigured())
+                .flatMap(List::stream)
+                .forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
     }
 
     private void put(String pid, String property, Object value, Source source) {
@@ -135,7 +122,7 @@ public final class Loader {
             return;
         }
         Section section = Catalog.main().get(first);
-        Key key = section == null ? null : section.key(rest);
+        DeclaredKey key = section == null ? null : section.key(rest);
         if (key == null) {
             unknown(path, where, mainPaths());
         } else {
@@ -161,7 +148,7 @@ public final class Loader {
             String pid = Catalog.LISTENER_PID + "~" + name;
             listeners.putIfAbsent(name, where);
             values.computeIfAbsent(pid, p -> new LinkedHashMap<>());
-            Key key = Catalog.listener().key(parts.key());
+            DeclaredKey key = Catalog.listener().key(parts.key());
             if (key == null) {
                 List<String> known = Catalog.listener().keys().stream()
                         .map(other -> LISTENER + "." + name + "." + other.name())
@@ -178,13 +165,13 @@ public final class Loader {
         }
     }
 
-    private void take(String pid, Key key, String path, Object raw, Source source, Where where) {
+    private void take(String pid, DeclaredKey key, String path, Object raw, Source source, Where where) {
         if (!key.acts()) {
-            findings.add(Severity.WARNING, where, path + " has no effect: " + key.meaning());
+            findings.add(Severity.WARNING, where, path + " has no effect: " + key.whyIgnored());
             return;
         }
         try {
-            put(pid, key.name(), key.type().convert(raw), source);
+            put(pid, key.name(), key.convert(raw), source);
         } catch (IllegalArgumentException e) {
             // a URL may carry credentials
             Object shown =
@@ -206,95 +193,101 @@ public final class Loader {
 
     // ---- files of plug-ins
 
-    private void rules(String path, Object raw, Source source, Function<String, Where> places) {
+    private void rules(
+            String plugin,
+            MoreKeys.RuleList key,
+            String path,
+            Object raw,
+            Source source,
+            Function<String, Where> places) {
         try {
             // a table in the list has made keys of its own
-            String[] rules = AclRules.texts(path.equals(AclRules.KEY) ? raw : null);
-            AclRules.flaws(rules)
-                    .forEach(flaw -> findings.add(
-                            flaw.isFatal() ? Severity.ERROR : Severity.FLAW,
-                            places.apply(path + "." + flaw.index()),
-                            flaw.text()));
-            put(KeyCatalog.pid(AclRules.PLUGIN), path, rules, source);
+            String[] rules = RuleLists.texts(key, path.equals(key.name()) ? raw : null);
+            for (int i = 0; i < rules.length; i++) {
+                keys.get(plugin).put(path + "." + i, places.apply(path + "." + i));
+            }
+            put(KeyCatalog.pid(plugin), path, rules, source);
         } catch (IllegalArgumentException e) {
             findings.add(Severity.ERROR, places.apply(path), e.getMessage());
         }
     }
 
     private void plugin(String plugin, String path, Object raw, Source source, Function<String, Where> places) {
-        if (plugin.equals(AclRules.PLUGIN) && (path + ".").startsWith(AclRules.KEY + ".")) {
-            rules(path, raw, source, places);
-            return;
-        }
         Where where = places.apply(path);
         keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
-        // the keys of a bridge are checked together, later
-        Section known = BridgeKeys.has(plugin) ? null : catalog.of(plugin);
-        if (known == null) {
-            put(KeyCatalog.pid(plugin), path, plain(raw), source);
+        Section known = catalog.of(plugin);
+        for (MoreKeys.RuleList list :
+                known == null ? List.<MoreKeys.RuleList>of() : known.schema().ruleLists()) {
+            if ((path + ".").startsWith(list.name() + ".")) {
+                rules(plugin, list, path, raw, source, places);
+                return;
+            }
+        }
+        if (known == null || known.schema().expandsVariables()) {
+            // the plug-in converts it; checkAsWhole finds what is wrong
+            put(KeyCatalog.pid(plugin), path, Section.plain(raw), source);
             return;
         }
-        Key key = known.key(path);
+        DeclaredKey key = known.key(path);
         Optional<String> meant = key == null && DefaultPlugins.SECURITY.contains(plugin)
                 ? SecurityTypos.key(path, known)
                 : Optional.empty();
         if (meant.isPresent()) {
             findings.add(Severity.ERROR, where, "unknown key " + path + "; did you mean " + meant.get() + "?");
         } else if (key == null) {
-            unknown(path, where, known.keys().stream().map(Key::name).toList());
+            unknown(path, where, known.schema().beside(path));
         } else {
             take(known.pid(), key, path, raw, source, where);
         }
     }
 
-    /** A value as Config Admin takes it; the plug-in itself knows what it should be. */
-    private static Object plain(Object raw) {
-        return raw instanceof List<?> list ? list.stream().map(String::valueOf).toArray(String[]::new) : raw;
-    }
-
-    // ---- environment and command line
-
-    /** The file of a plug-in that is not to start keeps no broker from starting. */
-    private void bridges() {
-        List<String> started = started();
-        started.stream()
-                .filter(BridgeKeys::has)
-                .forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
-        keys.keySet().stream().filter(BridgeKeys::has).forEach(plugin -> {
-            for (Schema.Finding found : BridgeKeys.findings(plugin, properties(plugin))) {
-                Where where = where(plugin, found.path());
-                if (found.kind() == Schema.Kind.UNKNOWN) {
-                    findings.addUnknownKey(where, found.text());
-                } else if (found.kind() != Schema.Kind.UNUSED || started.contains(plugin)) {
-                    findings.add(
-                            found.kind() == Schema.Kind.WRONG && started.contains(plugin)
-                                    ? Severity.ERROR
-                                    : Severity.WARNING,
-                            where,
-                            found.text());
+    /** Sets the rule lists that no source has set to their built-in rules. */
+    private List<Loaded.BuiltInRules> builtInRules() {
+        Set<String> plugins = new LinkedHashSet<>(DefaultPlugins.FIRST);
+        plugins.addAll(listed());
+        plugins.addAll(catalog.startedByDeployment());
+        plugins.addAll(sources.plugins().keySet());
+        List<Loaded.BuiltInRules> applied = new ArrayList<>();
+        for (String plugin : plugins) {
+            Section known = catalog.of(plugin);
+            for (MoreKeys.RuleList list : known == null
+                    ? List.<MoreKeys.RuleList>of()
+                    : known.schema().ruleLists()) {
+                if (list.builtIn().length > 0 && !properties(plugin).containsKey(list.name())) {
+                    put(known.pid(), list.name(), list.builtIn(), Source.DEFAULT);
+                    applied.add(new Loaded.BuiltInRules(plugin, list));
                 }
             }
-        });
+        }
+        return applied;
     }
 
-    private void topics() {
-        for (String plugin : keys.keySet()) {
-            try {
-                TopicKeys.check(plugin, properties(plugin));
-            } catch (Row.WrongException e) {
-                findings.add(
-                        started().contains(plugin) ? Severity.ERROR : Severity.WARNING,
-                        where(plugin, e.path()),
-                        e.getMessage());
+    /** What this finds in the file of a plug-in that is not to start keeps no broker from starting. */
+    private void checkAsWhole(String plugin) {
+        Section known = catalog.of(plugin);
+        if (known == null || !known.schema().needsReading()) {
+            return;
+        }
+        boolean isStarted = Stream.of(
+                        listed(), DefaultPlugins.FIRST, DefaultPlugins.LATER, catalog.startedByDeployment())
+                .anyMatch(plugins -> plugins.contains(plugin));
+        for (Finding found : known.schema().read(properties(plugin)).findings()) {
+            Where where = where(plugin, found.path());
+            switch (found.kind()) {
+                case INVALID -> findings.add(isStarted ? Severity.ERROR : Severity.WARNING, where, found.text());
+                case FLAW -> findings.add(Severity.FLAW, where, found.text());
+                case WARNING -> findings.add(Severity.WARNING, where, found.text());
+                case UNKNOWN -> findings.addUnknownKey(where, known.explain(found));
+                case IGNORED -> {
+                    if (isStarted) {
+                        findings.add(Severity.WARNING, where, found.text());
+                    }
+                }
             }
         }
     }
 
-    private boolean hasDefaultRules() {
-        return new Loaded(values, List.of()).hasDefaultRules();
-    }
-
-    private List<String> started() {
+    private List<String> listed() {
         return List.of((String[])
                 values.get("org.rmqtt.plugins").get("default_startups").value());
     }
@@ -306,17 +299,20 @@ public final class Loader {
         return properties;
     }
 
-    /** A table stands where its first key does. */
+    /** A table stands where its first key does, and a key that is not set where its table does. */
     private Where where(String plugin, String path) {
         Map<String, Where> places = keys.get(plugin);
-        return places.get(
-                places.containsKey(path)
-                        ? path
-                        : places.keySet().stream()
-                                .filter(key -> key.startsWith(path + "."))
-                                .findFirst()
-                                .orElseThrow());
+        if (places.containsKey(path)) {
+            return places.get(path);
+        }
+        return places.keySet().stream()
+                .filter(key -> path.isEmpty() || key.startsWith(path + "."))
+                .findFirst()
+                .map(places::get)
+                .orElseGet(() -> where(plugin, path.substring(0, Math.max(0, path.lastIndexOf('.')))));
     }
+
+    // ---- environment and command line
 
     private void environment() {
         findings.nextSource();
@@ -343,20 +339,18 @@ public final class Loader {
     private void commandLine() {
         findings.nextSource();
         sources.commandLine().forEach((path, value) -> {
-            if (RAFT_OPTIONS.contains(path)) {
-                Object typed =
-                        switch (path) {
-                            case "leader_id" -> Integer.valueOf(value);
-                            case "bootstrap_majority" -> Boolean.valueOf(value);
-                            default -> value.split(" ");
-                        };
-                put(KeyCatalog.pid(RAFT_PLUGIN), path, typed, Source.COMMAND_LINE);
-                if (path.equals("node_grpc_addrs")) {
-                    put(KeyCatalog.pid(Broadcast.PLUGIN), path, typed, Source.COMMAND_LINE);
-                }
-            } else {
-                main(path, value, Source.COMMAND_LINE, findings.at("command line"));
+            Where where = findings.at("command line");
+            if (path.contains(".")) {
+                main(path, value, Source.COMMAND_LINE, where);
+                return;
             }
+            // an option such as --node-grpc-addrs is for each cluster plug-in that has its key
+            catalog.shippedPlugins().stream()
+                    .filter(DefaultPlugins::isNodeLocal)
+                    .map(catalog::of)
+                    .filter(section -> section.key(path) != null)
+                    .forEach(
+                            section -> take(section.pid(), section.key(path), path, value, Source.COMMAND_LINE, where));
         });
     }
 
@@ -441,8 +435,12 @@ public final class Loader {
     /** There is one HTTP server for console, API and dashboard: RMQTT's key of the API is another name of its address. */
     private Value httpAddress() {
         Value address = values.get(HTTP_PID).remove("laddr");
-        Value ofApi =
-                values.getOrDefault(KeyCatalog.pid("rmqtt-http-api"), Map.of()).get("http_laddr");
+        String plugin = keys.keySet().stream()
+                .filter(each -> catalog.shippedPlugins().contains(each)
+                        && catalog.of(each).key(HTTP_ADDRESS) != null)
+                .findFirst()
+                .orElse("");
+        Value ofApi = values.getOrDefault(KeyCatalog.pid(plugin), Map.of()).get(HTTP_ADDRESS);
         if (ofApi == null || ofApi.value().equals(address.value())) {
             return address;
         }
@@ -451,7 +449,7 @@ public final class Loader {
         }
         findings.add(
                 Severity.WARNING,
-                findings.at("rmqtt-http-api"),
+                findings.at(plugin),
                 "http_laddr = " + ofApi.value() + " has no effect: http.laddr = " + address.value());
         return address;
     }

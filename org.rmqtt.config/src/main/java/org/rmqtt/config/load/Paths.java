@@ -2,8 +2,8 @@ package org.rmqtt.config.load;
 
 import java.util.Map;
 import java.util.Optional;
+import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
@@ -18,9 +18,10 @@ public final class Paths {
      *
      * @param plugin the RMQTT name of the plug-in whose file it is, or null for {@code rmqtt.toml}
      * @param path the path in the file
+     * @param section the keys of its PID, or null if they are not declared
      * @param key the key, or null if it is not in the catalogue
      */
-    public record Place(String plugin, String path, Key key) {}
+    public record Place(String plugin, String path, Section section, DeclaredKey key) {}
 
     /** The place of a property, or nothing if the PID has no file. */
     public static Optional<Place> of(String pid, String property, PluginCatalog catalog) {
@@ -29,19 +30,18 @@ public final class Paths {
             return Optional.of(new Place(
                     null,
                     "listener." + listener + "." + property,
+                    Catalog.listener(),
                     Catalog.listener().key(property)));
         }
         for (Map.Entry<String, Section> section : Catalog.main().entrySet()) {
-            Key key = section.getValue().key(property);
+            DeclaredKey key = section.getValue().key(property);
             if (section.getValue().pid().equals(pid) && key != null) {
-                return Optional.of(new Place(null, section.getKey() + "." + property, key));
+                return Optional.of(new Place(null, section.getKey() + "." + property, section.getValue(), key));
             }
         }
-        if (!pid.startsWith("org.rmqtt.")) {
-            return Optional.empty();
-        }
-        String plugin = pid.substring("org.".length()).replace('.', '-');
-        Section known = catalog.of(plugin);
-        return Optional.of(new Place(plugin, property, known == null ? null : known.key(property)));
+        return catalog.pluginOf(pid).map(plugin -> {
+            Section known = catalog.of(plugin);
+            return new Place(plugin, property, known, known == null ? null : known.key(property));
+        });
     }
 }

@@ -1,9 +1,9 @@
 package org.rmqtt.config.load;
 
 import java.util.List;
+import java.util.Optional;
 import org.rmqtt.api.config.DefaultPlugins;
-import org.rmqtt.config.key.AclRules;
-import org.rmqtt.config.key.BridgeKeys;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.SecurityTypos;
 import org.rmqtt.config.load.Problem.Severity;
@@ -16,18 +16,30 @@ final class PluginFiles {
     private PluginFiles() {}
 
     static void check(
-            Sources sources, PluginCatalog catalog, List<String> started, boolean hasDefaultRules, Findings findings) {
+            Sources sources,
+            PluginCatalog catalog,
+            List<String> started,
+            List<Loaded.BuiltInRules> builtIn,
+            Findings findings) {
         findings.nextSource();
+        catalog.failures()
+                .forEach(text -> findings.add(
+                        Severity.WARNING, findings.at("--plugins-dir"), text + "; its settings are not checked"));
         sources.plugins().forEach((plugin, files) -> {
             Findings.Where where = findings.at(files.get(0).name());
-            if (plugin.equals(AclRules.PLUGIN)
-                    && hasDefaultRules
+            Optional<MoreKeys.RuleList> unset = builtIn.stream()
+                    .filter(rules -> rules.plugin().equals(plugin))
+                    .map(Loaded.BuiltInRules::key)
+                    .findFirst();
+            if (unset.isPresent()
                     && files.stream().allMatch(file -> file.values().isEmpty())) {
+                String key = unset.get().name();
                 findings.add(
                         Severity.ERROR,
                         where,
-                        "the file is empty. Write rules = [...], or delete it to use the built-in rules, which allow nearly everything");
-            } else if (!started.contains(plugin) && !isShipped(plugin, catalog)) {
+                        "the file is empty. Write " + key + " = [...], or delete it to use the built-in " + key
+                                + ", which " + unset.get().risk());
+            } else if (!started.contains(plugin) && !isKnown(plugin, catalog)) {
                 SecurityTypos.plugin(plugin)
                         .ifPresentOrElse(
                                 meant -> findings.add(
@@ -44,7 +56,7 @@ final class PluginFiles {
         });
         for (String plugin : started) {
             SecurityTypos.plugin(plugin)
-                    .filter(meant -> !DefaultPlugins.FIRST.contains(meant) && !isShipped(plugin, catalog))
+                    .filter(meant -> !DefaultPlugins.FIRST.contains(meant) && !isKnown(plugin, catalog))
                     .ifPresent(meant -> findings.add(
                             Severity.ERROR,
                             findings.at("plugins.default_startups"),
@@ -52,10 +64,9 @@ final class PluginFiles {
         }
     }
 
-    private static boolean isShipped(String plugin, PluginCatalog catalog) {
+    private static boolean isKnown(String plugin, PluginCatalog catalog) {
         return DefaultPlugins.SECURITY.contains(plugin)
                 || DefaultPlugins.OF_THE_CORE.contains(plugin)
-                || BridgeKeys.has(plugin)
                 || catalog.of(plugin) != null;
     }
 }

@@ -29,7 +29,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.condition.Condition;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.config.key.PluginCatalog;
@@ -88,7 +87,8 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         Path data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
-        catalog = PluginCatalog.inFolder(context.getProperty(PluginCatalog.FOLDER));
+        catalog = PluginCatalog.inFolder(
+                context.getProperty(PluginCatalog.FOLDER), context.getProperty(PluginCatalog.DEPLOYED));
         installer = new Installer(admin, new Defaults(context));
         secrets = new RuntimeSecrets(data);
         writeBack = new WriteBack(files, catalog, secrets);
@@ -205,6 +205,8 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
                 reload(edit.get(), "Configuration reloaded after a file change");
             } else if (isReloadDue.getAndSet(false)) {
                 reload(watch.inForce(), "Configuration reloaded on request");
+            } else if (catalog.refresh()) {
+                reload(watch.inForce(), "Configuration reloaded after a change in the plug-in directory");
             } else {
                 renewKeystore();
             }
@@ -256,9 +258,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
                     .text();
             return;
         }
-        if (fresh.hasDefaultRules() && !loaded.hasDefaultRules()) {
-            reject(
-                    "the rules of rmqtt-acl.toml were removed, and the built-in rules allow nearly everything. Set rules = [...]");
+        Optional<String> lost = fresh.lostRules(loaded);
+        if (lost.isPresent()) {
+            reject(lost.get());
             return;
         }
         Map<String, Map<String, Object>> wanted;
@@ -315,7 +317,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     @Override
     public void configurationEvent(ConfigurationEvent event) {
-        if (event.getPid().startsWith("org.rmqtt.")) {
+        if (catalog.pluginOf(event.getPid()).isPresent()) {
             try {
                 thread.execute(() -> changed(event));
             } catch (RejectedExecutionException stopped) {
@@ -359,6 +361,11 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     @Override
     public Map<String, Map<String, Object>> properties() {
         return installer.snapshot();
+    }
+
+    @Override
+    public PluginCatalog catalog() {
+        return catalog;
     }
 
     @Override

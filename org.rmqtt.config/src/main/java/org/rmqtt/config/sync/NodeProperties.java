@@ -2,11 +2,15 @@ package org.rmqtt.config.sync;
 
 import java.io.IOException;
 import java.util.Map;
+import org.rmqtt.config.key.PluginCatalog;
 
 /** The configuration of this node, for the cluster configuration. Thread-safe. */
 public interface NodeProperties {
     /** The properties by PID, as the same map until they change. */
     Map<String, Map<String, Object>> properties();
+
+    /** The keys that the plug-ins of this node declare. */
+    PluginCatalog catalog();
 
     /** Persists changes, then hands them to Config Admin; a null value removes its property. Blocks. */
     void change(String pid, Map<String, Object> changes) throws IOException;

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.AclRules;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Value;
@@ -68,7 +68,7 @@ final class WriteBack {
                         path);
             } else {
                 plugin = place.get().plugin();
-                wanted.put(path, value != null && AclRules.is(plugin, path) ? AclRules.forFile(value) : value);
+                wanted.put(path, forFile(place.get(), value));
             }
         }
         if (!wanted.isEmpty()) {
@@ -120,13 +120,19 @@ final class WriteBack {
                         : value instanceof List ? TomlLiteral.of(value) : value.toString()));
     }
 
+    private static Object forFile(Paths.Place place, Object value) {
+        return value == null || place.section() == null
+                ? value
+                : place.section()
+                        .ruleList(place.path())
+                        .<Object>map(key -> RuleLists.forFile(key, value))
+                        .orElse(value);
+    }
+
     /** Whether the file can be read again with the value: a wrong one would keep the broker from its next start. */
     private static boolean isTaken(Paths.Place place, Object value) {
         try {
-            if (AclRules.is(place.plugin(), place.path())) {
-                AclRules.checked(value);
-            }
-            return place.key() == null || place.key().type().convert(value) != null;
+            return place.key() == null || place.section().convert(place.key(), value) != null;
         } catch (IllegalArgumentException e) {
             return false;
         }

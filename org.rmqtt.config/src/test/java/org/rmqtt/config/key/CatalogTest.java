@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.config.DeclaredKey;
 
 class CatalogTest {
     @ParameterizedTest
@@ -28,7 +29,7 @@ class CatalogTest {
 
     @Test
     void aNodeIdThatIsTooLargeIsNotBent() {
-        Key id = Catalog.main().get("node").key("id");
+        DeclaredKey id = Catalog.main().get("node").key("id");
         assertThat(catchThrowable(() -> id.type().convert("4294967295")))
                 .hasMessage("it must be an integer from 1 to 2147483647");
     }

@@ -18,6 +18,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.load.Loaded;
@@ -43,31 +46,75 @@ class PluginCatalogTest {
                 @Takes(from = "1", to = "64")
                 int queue_max__workers() default 3;
             }
+
+            @MoreKeys(
+                    checks = FenceCheck.class,
+                    ruleLists = @MoreKeys.RuleList(name = "rules", builtIn = "['open']", risk = "are open"),
+                    prefix = "zones.#.",
+                    keys = {
+                        @MoreKeys.Key(name = "name", required = true, takes = @Takes(pattern = "[a-z]+", expected = "a word")),
+                        @MoreKeys.Key(name = "radius", type = int.class, absent = "5")
+                    })
+            @interface Fence {}
+
+            class FenceCheck implements SettingsCheck {
+                public java.util.List<Finding> check(Table settings) {
+                    for (Table zone : settings.tables("zones")) {
+                        if (zone.text("name").equals("crash")) {
+                            throw new NoClassDefFoundError("Library");
+                        } else if (zone.text("name").length() > zone.number("radius")) {
+                            throw zone.invalid("radius", "the name does not fit");
+                        }
+                    }
+                    int index = settings.texts("rules").indexOf("[]");
+                    return index < 0 ? java.util.List.of() : java.util.List.of(Finding.invalid("rules." + index, "empty rule"));
+                }
+            }
+
+            @MoreKeys(include = MineConfig.class, expandsVariables = true)
+            @interface Expanding {}
             """;
 
-    private static byte[] compiled;
+    @TempDir
+    static Path classes;
 
     @TempDir
     Path folder;
 
     @BeforeAll
-    static void compile(@TempDir Path classes) throws IOException {
+    static void compile() throws IOException {
         Path source = Files.writeString(classes.resolve("MineConfig.java"), SOURCE);
         int status = ToolProvider.getSystemJavaCompiler()
                 .run(null, null, null, "-proc:none", "-cp", System.getProperty("java.class.path"), source.toString());
         assertThat(status).isZero();
-        compiled = Files.readAllBytes(classes.resolve("MineConfig.class"));
+    }
+
+    private void write(String name, String plugin, String header) throws IOException {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes().putValue("RMQTT-Plugin", plugin);
+        manifest.getMainAttributes().putValue(MoreKeys.HEADER, header);
+        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(folder.resolve(name)), manifest)) {
+            for (String type : List.of("MineConfig", "Fence", "FenceCheck", "Expanding")) {
+                jar.putNextEntry(new JarEntry(type + ".class"));
+                Files.copy(classes.resolve(type + ".class"), jar);
+            }
+        }
     }
 
     private PluginCatalog bundle(String header) throws IOException {
-        Manifest manifest = new Manifest();
-        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
-        manifest.getMainAttributes().putValue(MoreKeys.HEADER, header);
-        try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(folder.resolve(JAR)), manifest)) {
-            jar.putNextEntry(new JarEntry("MineConfig.class"));
-            jar.write(compiled);
-        }
-        return PluginCatalog.inFolder(folder.toString());
+        write(JAR, "rmqtt-mine", header);
+        return PluginCatalog.inFolder(folder.toString(), null);
+    }
+
+    /** Loads the file of acme-fence, whose jar is in the plug-in directory. */
+    private Loaded loadDeployed(String header, String... lines) throws IOException {
+        write("fence.jar", "acme-fence", header);
+        TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
+        Map<String, List<TomlFile>> files =
+                Map.of("acme-fence", List.of(TomlFile.parse("f", String.join("\n", lines))));
+        return Loader.load(
+                new Sources(List.of(main), files, Map.of(), Map.of()), PluginCatalog.inFolder(null, folder.toString()));
     }
 
     private Loaded load(Map<String, String> environment, String... lines) throws IOException {
@@ -113,19 +160,103 @@ class PluginCatalogTest {
     void aJarInsideTheExecutableOneIsReadAlike() throws IOException {
         bundle("rmqtt-mine=MineConfig");
         try (URLClassLoader outer = new URLClassLoader(new URL[] {folder.toUri().toURL()})) {
-            PluginCatalog catalog = PluginCatalog.inResources(outer, List.of(JAR));
+            PluginCatalog catalog = PluginCatalog.inResources(outer, List.of(JAR), null);
 
             assertThat(catalog.of("rmqtt-mine").key("workers").type()).isEqualTo(new ValueType.Whole(1, 64));
             assertThat(catalog.of("rmqtt-strange")).isNull();
         }
     }
 
-    @Test
-    void onlyTheJarThatIsNamedAsThePlugInIsOpened() throws IOException {
-        Files.writeString(folder.resolve("org.rmqtt.a-1.jar"), "no jar");
-        Files.writeString(folder.resolve("org.rmqtt.some.thing-1.jar"), "no jar");
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "[[zones]];name = 'A'|f:2: zones.0.name = A: it must be a word",
+                "[[zones]];radius = 1|f:2: zones.0 requires name",
+                "[[zones]];name = 'yard';radius = 1|f:3: zones.0.radius = 1: the name does not fit",
+                "[[zones]];name = 'harbour'|f:2: zones.0.radius = 5: the name does not fit",
+                "[[zones]];name = 'crash'|f:2: the check FenceCheck failed: java.lang.NoClassDefFoundError: Library",
+                "zones = ['a']|f:1: zones must be a list of at most 10000 tables",
+                "rules = [;['a'],;[]]|f:3: empty rule",
+                "rules = 1|f:1: rules must be a list",
+                "# nothing|f: the file is empty. Write rules = [...], or delete it to use the built-in rules, which are open"
+            })
+    void theFileOfADeployedPlugInIsCheckedByItsOwnCode(String lines, String problem) throws IOException {
+        Loaded loaded = loadDeployed("acme-fence=Fence", lines.split(";"));
 
-        assertThat(bundle("rmqtt-some=MineConfig").of("rmqtt-some").pid()).isEqualTo("org.rmqtt.some");
+        assertThat(loaded.isUsable()).isFalse();
+        assertThat(loaded.problems()).extracting(Problem::text).contains(problem);
+    }
+
+    @Test
+    void aTypoInATableGetsASuggestion() throws IOException {
+        assertThat(loadDeployed("acme-fence=Fence", "zones = [{ name = 'a', raduis = 1 }]")
+                        .problems())
+                .extracting(Problem::text)
+                .containsExactly("f:1: unknown key zones.0.raduis; did you mean zones.0.radius?");
+    }
+
+    @Test
+    void builtInRulesApplyUnlessTheyWouldReplaceWrittenOnes() throws IOException {
+        Loaded written = loadDeployed("acme-fence=Fence", "rules = [['closed']]");
+        Loaded builtIn = loadDeployed("acme-fence=Fence", "zones = []");
+
+        assertThat(builtIn.properties().get("org.acme.fence")).containsEntry("rules", new String[] {"['open']"});
+        assertThat(builtIn.lostRules(written))
+                .contains(
+                        "the rules of acme-fence.toml were removed, and the built-in rules are open. Set rules = [...]");
+        assertThat(builtIn.lostRules(builtIn)).isEmpty();
+        assertThat(written.lostRules(builtIn)).isEmpty();
+    }
+
+    @Test
+    void aValueWithVariablesIsCheckedExpandedAndPassedOnAsWritten() throws IOException {
+        Loaded loaded = loadDeployed(
+                "acme-fence=Expanding",
+                "queue.max_workers = '${env:NO SUCH}7'",
+                "laddr = '${env:NO SUCH}a'",
+                "ladr = 1");
+
+        assertThat(loaded.properties().get("org.acme.fence")).containsEntry("queue.max_workers", "${env:NO SUCH}7");
+        assertThat(loaded.problems())
+                .extracting(Problem::text)
+                .containsExactly(
+                        "f:2: laddr = ${env:NO SUCH}a: it must be " + new ValueType.Address().allowed(),
+                        "f:3: ladr is not a known key; did you mean laddr?");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"acme-fence=Gone", "acme-fence", "acme-fence=Fence;typo"})
+    void aBrokenDeclarationInThePlugInDirectoryIsOnlyAWarning(String header) throws IOException {
+        Loaded loaded = loadDeployed(header, "a = 1");
+
+        assertThat(loaded.isUsable()).isTrue();
+        assertThat(loaded.properties().get("org.acme.fence")).containsKey("a");
+        assertThat(loaded.problems())
+                .extracting(Problem::text)
+                .anyMatch(text -> text.contains("failed to read the keys declared in fence.jar"));
+    }
+
+    @Test
+    void declarationsFollowTheJarsOfThePlugInDirectory() throws IOException {
+        PluginCatalog catalog = PluginCatalog.inFolder(null, folder.toString());
+        Files.writeString(folder.resolve("other.jar"), "no jar");
+        assertThat(catalog.refresh()).isFalse();
+
+        write("fence.jar", "acme-fence", "acme-fence=Fence;configuration=always");
+        assertThat(catalog.refresh()).isTrue();
+        assertThat(catalog.refresh()).isFalse();
+        assertThat(catalog.pluginOf("org.acme.fence")).contains("acme-fence");
+        assertThat(catalog.alwaysConfigured()).containsExactly("acme-fence");
+
+        write("fence.jar", "acme-fence", "acme-fence=MineConfig");
+        assertThat(catalog.refresh()).isTrue();
+        assertThat(catalog.of("acme-fence").key("laddr")).isNotNull();
+
+        Files.delete(folder.resolve("fence.jar"));
+        assertThat(catalog.refresh()).isTrue();
+        assertThat(catalog.pluginOf("org.acme.fence")).isEmpty();
     }
 
     @Test

@@ -20,7 +20,8 @@ class LoaderTest {
 
     private Loaded load(String... lines) {
         TomlFile main = TomlFile.parse("rmqtt.toml", String.join("\n", lines));
-        return Loader.load(new Sources(List.of(main), plugins, environment, Map.of()), PluginCatalog.inFolder(null));
+        return Loader.load(
+                new Sources(List.of(main), plugins, environment, Map.of()), PluginCatalog.inFolder(null, null));
     }
 
     private static List<String> texts(Loaded loaded) {
@@ -52,14 +53,13 @@ class LoaderTest {
 
     @Test
     void unknownKeysAndUnclaimedFilesAreOversights() {
-        String bridge = "rmqtt-bridge-egress-mqtt";
-        plugins.put(bridge, List.of(TomlFile.parse("bridge.toml", "colour = 1")));
+        plugins.put("rmqtt-retainer", List.of(TomlFile.parse("retainer.toml", "colour = 1")));
         plugins.put("rmqtt-weather", List.of(TomlFile.parse("weather.toml", "a = 1")));
         Loaded loaded = load("mqtt.max_sesions = 1", "node.cookie = 'has no effect'");
         assertThat(loaded.problems())
                 .filteredOn(Problem::isOversight)
                 .extracting(problem -> problem.text().split(":")[0])
-                .containsExactlyInAnyOrder("rmqtt.toml", "bridge.toml", "weather.toml");
+                .containsExactlyInAnyOrder("rmqtt.toml", "retainer.toml", "weather.toml");
         assertThat(loaded.problems())
                 .filteredOn(problem -> problem.isUnclaimedFileOf("rmqtt-weather"))
                 .singleElement()

@@ -140,4 +140,14 @@ class TomlFileTest {
                         .text())
                 .isEqualTo("[[b]]\nn = 1\n[[b.e]]\nt = 1\n\n[[b.e]]\nt = 3\n\n[[b]]\nn = 2\n");
     }
+
+    @Test
+    void tablesInListsInListsHaveTheirLinesAndTakeNewKeys() {
+        String bridge = "[[bridges]]\nname = 'a'\n[bridges.properties]\nx = 1\n[[bridges.entries]]\ny = 1\n";
+        TomlFile file = TomlFile.parse("f", bridge + bridge);
+        assertThat(file.at("bridges.1.properties.x")).isEqualTo("f:10");
+        assertThat(file.at("bridges.1.entries.0.y")).isEqualTo("f:12");
+        assertThat(file.with("bridges.1.paused", true).text())
+                .isEqualTo(bridge + bridge.replace("'a'\n", "'a'\npaused = true\n"));
+    }
 }

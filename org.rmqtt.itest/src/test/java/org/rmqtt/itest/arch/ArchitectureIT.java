@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPac
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -19,15 +20,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
@@ -220,6 +224,50 @@ class ArchitectureIT {
                         && name.matches(".*Async|delayedExecutor")
                         && call.getTarget().getRawParameterTypes().stream()
                                 .noneMatch(type -> type.isEquivalentTo(Executor.class));
+    }
+
+    @Test
+    void theConfigurationBundleDependsOnTheApiOnly() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.config..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|config)\\.).*")
+                .check(ALL);
+    }
+
+    /** Constants are inlined, so the class files are searched: no string begins with the name of a plug-in or with its PID. */
+    @Test
+    void theConfigurationBundleNamesNoPlugIn() throws IOException {
+        List<String> plugins = new ArrayList<>();
+        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
+            for (Path bnd : modules.map(module -> module.resolve("bnd.bnd"))
+                    .filter(Files::exists)
+                    .toList()) {
+                Files.readAllLines(bnd).stream()
+                        .filter(line -> line.startsWith("RMQTT-Plugin:"))
+                        .forEach(line -> plugins.addAll(
+                                List.of(line.split(":")[1].strip().split("\\s*,\\s*"))));
+            }
+        }
+        assertThat(plugins).contains("rmqtt-acl", "rmqtt-bridge-ingress-mqtt");
+        Pattern named = Pattern.compile(plugins.stream()
+                .flatMap(plugin -> Stream.of(plugin, KeyCatalog.pid(plugin)))
+                .map(Pattern::quote)
+                // a string constant is the tag 1 and two bytes of length
+                .collect(joining("|", "(?s)\\x01..(", ")")));
+        try (JarFile jar = new JarFile(BrokerProcess.bundle("org.rmqtt.config").toFile())) {
+            assertThat(jar.stream().filter(entry -> entry.getName().endsWith(".class")))
+                    .isNotEmpty()
+                    .allSatisfy(entry -> {
+                        assertThat(entry.getName()).startsWith("org/rmqtt/config/");
+                        String bytes = new String(jar.getInputStream(entry).readAllBytes(), ISO_8859_1);
+                        assertThat(named.matcher(bytes).results().map(found -> found.group(1)))
+                                .as(entry.getName())
+                                .isEmpty();
+                    });
+        }
     }
 
     @Test

@@ -27,9 +27,9 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.Key;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
+import org.rmqtt.config.toml.TomlFile;
 import org.rmqtt.itest.fixture.BrokerProcess;
 
 /**
@@ -55,7 +55,7 @@ class KeysIT {
 
     /** The keys that the bundles of the executable jar bring. */
     private static final PluginCatalog PLUGINS = PluginCatalog.inFolder(
-            BrokerProcess.jar().resolveSibling("export/rmqtt").toString());
+            BrokerProcess.jar().resolveSibling("export/rmqtt").toString(), null);
 
     private final List<String> differences = new ArrayList<>();
 
@@ -115,11 +115,11 @@ class KeysIT {
                     .isNotNull();
             List<DeclaredKey> declared = DeclaredKey.of(type);
             for (DeclaredKey key : declared) {
-                Key loaded = section.key(key.name());
+                DeclaredKey loaded = section.key(key.name());
                 ValueType takes = loaded == null ? null : loaded.type();
                 expect(pid, key.name(), "Catalog", key.type(), takes);
             }
-            for (Key key : section.keys()) {
+            for (DeclaredKey key : section.keys()) {
                 boolean isDeclared =
                         declared.stream().anyMatch(other -> other.name().equals(key.name()));
                 expect(pid, key.name(), "declared", !key.acts() || isDeclared, true);
@@ -148,6 +148,24 @@ class KeysIT {
     void aPlugInWithoutAFormBringsItsKeysToo() {
         assertThat(PLUGINS.of("rmqtt-auto-subscription").key("subscribes.3.qos").type())
                 .isEqualTo(new ValueType.Whole(0, 2));
+    }
+
+    @Test
+    void theShippedBridgeExamplesNeedOnlyBeEnabled() throws IOException {
+        try (Stream<Path> all = Files.list(BrokerProcess.root().resolve("config/plugins"))) {
+            assertThat(all.filter(file -> file.getFileName().toString().startsWith("rmqtt-bridge-")))
+                    .hasSize(9)
+                    .allSatisfy(file -> {
+                        String text = Files.readString(file)
+                                .replace("enable = false", "enable = true")
+                                .replaceAll("(?m)^#(?=\\w)", "");
+                        Section keys = PLUGINS.of(file.getFileName().toString().replace(".toml", ""));
+                        assertThat(keys.schema()
+                                        .read(TomlFile.parse("f", text).values())
+                                        .findings())
+                                .isEmpty();
+                    });
+        }
     }
 
     private void expect(String pid, String key, String where, Object expected, Object actual) {
@@ -216,7 +234,7 @@ class KeysIT {
                 }
             }
         }
-        // SchemasTest compares the keys of bridges with their tables in docs/bridges.md
+        // BridgeKeysTest compares the keys of bridges with their tables in docs/bridges.md
         all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.bridge\\.(?:in|e)gress\\..*"));
         return new ConfigurationReference(template.lines().toList(), all, PLUGINS);
     }

@@ -4,6 +4,7 @@ import com.google.re2j.Matcher;
 import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import java.util.Arrays;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
 
@@ -22,16 +23,16 @@ public final class RewriteRule {
     /** What expressions have found lately: publishers repeat their topics. A thread may miss what another one has put. */
     private static final Found[] RECENT = new Found[REMEMBERED];
 
-    RewriteRule(Row row) {
-        source = row.text("source_topic_filter");
+    RewriteRule(Table row) {
+        source = row.read("source_topic_filter", text -> text);
         if (!Topics.isValidFilter(source)) {
-            throw row.wrong("source_topic_filter", "it must be a topic filter");
+            throw row.invalid("source_topic_filter", "it must be a topic filter");
         }
-        destination = row.read("dest_topic", null, text -> new TopicTemplate(text, true));
+        destination = row.read("dest_topic", text -> new TopicTemplate(text, true));
         try {
-            expression = row.read("regex", "", Pattern::compile);
+            expression = row.read("regex", Pattern::compile);
         } catch (PatternSyntaxException e) {
-            throw row.wrong("regex", e.getDescription());
+            throw row.invalid("regex", e.getDescription());
         }
     }
 

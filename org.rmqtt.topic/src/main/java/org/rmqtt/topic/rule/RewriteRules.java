@@ -1,7 +1,9 @@
 package org.rmqtt.topic.rule;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.ValueType;
 
 /** The rules of {@code rmqtt-topic-rewrite}, of which the most specific one counts. Immutable. */
@@ -44,17 +46,17 @@ public final class RewriteRules {
     }
 
     /**
-     * Reads the properties of the plug-in.
+     * Reads the tables of {@code rules}.
      *
-     * @throws Row.WrongException with the first thing that is wrong
+     * @throws org.rmqtt.api.config.InvalidSettingException with the first thing that is wrong
      */
-    public RewriteRules(Map<String, ?> properties) {
-        for (Row row : Row.all("rules", properties)) {
-            Object action = row.read("action", null, ACTION::convert);
+    public RewriteRules(List<Table> rules) {
+        for (Table row : rules) {
+            Object action = row.read("action", ACTION::convert);
             RewriteRule rule = new RewriteRule(row);
             if (!action.equals("subscribe") && !publish.add(rule)
                     || !action.equals("publish") && !subscribe.add(rule)) {
-                throw row.wrong("source_topic_filter", "another rule has the same filter and action");
+                throw row.invalid("source_topic_filter", "another rule has the same filter and action");
             }
         }
     }

@@ -9,6 +9,8 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.topic.TopicRewrite;
 
 class RewriteRulesTest {
     private static RewriteRules rules(String... actionsAndSources) {
@@ -23,7 +25,10 @@ class RewriteRulesTest {
                     "rules." + i + ".dest_topic",
                     "to"));
         }
-        return new RewriteRules(properties);
+        return new RewriteRules(KeySchema.of(TopicRewrite.Config.class)
+                .read(properties)
+                .usable()
+                .tables("rules"));
     }
 
     @ParameterizedTest

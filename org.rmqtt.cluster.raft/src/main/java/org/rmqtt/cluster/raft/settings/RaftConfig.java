@@ -3,12 +3,14 @@ package org.rmqtt.cluster.raft.settings;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-cluster-raft.toml}. What is said to restart the Raft server keeps clients and sessions. */
 @ObjectClassDefinition(
         name = "RMQTT cluster on Raft",
         description = "Raft cluster. An invalid value is rejected and the previous configuration stays in effect.")
+@MoreKeys(checks = RaftStartCheck.class)
 public @interface RaftConfig {
     /** Threads. */
     @AttributeDefinition(

@@ -84,11 +84,8 @@ public record PluginForms(
     }
 
     private static JsonObject show(DeclaredKey key) {
-        boolean isList = key.type() instanceof ValueType.Texts
-                || key.type() instanceof ValueType.Choices
-                || key.type() instanceof ValueType.Url url && url.isList();
-        List<?> defaults = key.absent() instanceof List<?> some
-                ? some
+        List<?> defaults = key.absent() instanceof String[] some
+                ? List.of(some)
                 : Stream.ofNullable(key.absent()).toList();
         return Json.of(
                 "key",
@@ -96,9 +93,9 @@ public record PluginForms(
                 "name",
                 key.name(),
                 "description",
-                key.type().allowed(),
+                key.description().isEmpty() ? key.type().allowed() : key.description(),
                 "type",
-                isList ? "list" : key.absent() instanceof Boolean ? "flag" : "text",
+                key.isList() ? "list" : key.absent() instanceof Boolean ? "flag" : "text",
                 "secret",
                 KeyCatalog.isSecret(key.name()),
                 "defaults",

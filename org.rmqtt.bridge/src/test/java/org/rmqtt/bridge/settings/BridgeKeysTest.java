@@ -9,14 +9,29 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.mqtt.QoS;
 
-class SchemasTest {
+class BridgeKeysTest {
+    /** The keys that the bundle's header declares for a plug-in. */
+    static KeySchema schema(String plugin) {
+        try {
+            Matcher clause = Pattern.compile(plugin + "=([\\w.$]+)").matcher(Files.readString(Path.of("bnd.bnd")));
+            assertThat(clause.find()).as(plugin).isTrue();
+            return KeySchema.of(Class.forName(clause.group(1)));
+        } catch (IOException | ClassNotFoundException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     static Stream<String> plugins() {
         return Stream.of("egress", "ingress")
                 .flatMap(way -> Stream.of("mqtt", "kafka", "nats", "pulsar", "reductstore")
@@ -28,22 +43,21 @@ class SchemasTest {
     @MethodSource("plugins")
     void theManualNamesEachKeyAndEachDefaultIsAllowed(String plugin) throws IOException {
         String manual = Files.readString(Path.of("../docs/bridges.md"));
-        List<BridgeKey> keys = Schemas.of(plugin).keys().stream()
-                .filter(key -> key.whyUnused() == null)
-                .toList();
+        List<DeclaredKey> keys =
+                schema(plugin).declared().stream().filter(DeclaredKey::acts).toList();
         assertThat(keys)
-                .extracting(key ->
-                        key.name().replaceFirst("^(.*(last_will|ordering_key|dead_letter_policy)|entries)\\.", ""))
+                .extracting(key -> key.name().replaceFirst("^.*(last_will|ordering_key|dead_letter_policy|#)\\.", ""))
+                .isNotEmpty()
                 .allMatch(name -> manual.contains("`" + name + "`"));
         keys.stream().filter(key -> key.absent() != null).forEach(key -> assertThat(key.convert(key.absent()))
-                .isIn(key.absent(), null));
+                .isEqualTo(key.absent()));
     }
 
-    private static Schema.Reading read(String key, Object value) {
+    private static KeySchema.Reading read(String key, Object value) {
         Map<String, Object> all = new HashMap<>(Map.of(
                 "bridges.0.enable", true, "bridges.0.server", "h", "bridges.0.entries.0.local.topic_filter", "#"));
         all.put("bridges." + key, value);
-        return Schemas.of("rmqtt-bridge-egress-mqtt").read(all);
+        return schema("rmqtt-bridge-egress-mqtt").read(all);
     }
 
     @ParameterizedTest
@@ -55,17 +69,33 @@ class SchemasTest {
                 "0.topics|a/# sideways|must be: filter [out, in or both",
                 "0.entries.0.remote.topic|a/+/${local.topic}|without wildcards",
                 "0.entries.1.remote.qos|1|bridges.0.entries.1 requires local.topic_filter",
-                "1.enable|yes|duplicate bridge name default"
+                "1.enable|yes|bridges.1 requires server"
             })
     void whatIsWrongIsNamed(String key, String value, String words) {
         assertThatThrownBy(read(key, value)::usable).hasMessageContaining(words);
     }
 
     @Test
+    void twoEnabledBridgesNeedDifferentNames() {
+        Map<String, Object> both = Map.of(
+                "bridges.0.enable", true, "bridges.0.server", "a", "bridges.1.enable", true, "bridges.1.server", "b");
+        assertThatThrownBy(schema("rmqtt-bridge-egress-mqtt").read(both)::usable)
+                .hasMessage("bridges.1.name: duplicate bridge name default");
+    }
+
+    @Test
     void aVariableThatIsNotSetLeavesAKeyOut() {
-        assertThat(read("0.username", "${env:PATH}").usable().get(0).text("username"))
+        assertThat(read("0.username", "${env:PATH}")
+                        .usable()
+                        .tables("bridges")
+                        .get(0)
+                        .text("username"))
                 .isEqualTo(System.getenv("PATH"));
-        assertThat(read("0.username", "${ENV:NO SUCH}").usable().get(0).has("username"))
+        assertThat(read("0.username", "${ENV:NO SUCH}")
+                        .usable()
+                        .tables("bridges")
+                        .get(0)
+                        .has("username"))
                 .isFalse();
     }
 

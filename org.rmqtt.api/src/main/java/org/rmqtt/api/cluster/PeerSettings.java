@@ -1,0 +1,64 @@
+package org.rmqtt.api.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.Table;
+
+/**
+ * The start check of a cluster plug-in that has the keys {@code node_grpc_addrs}, {@code tls.certificate}, {@code secret} and
+ * {@code insecure}.
+ */
+public final class PeerSettings {
+    private static final String NODE_ADDRESSES = "node_grpc_addrs";
+
+    private PeerSettings() {}
+
+    /**
+     * Finds what would keep a node from opening its cluster ports.
+     *
+     * @param node as in {@link org.rmqtt.api.config.SettingsCheck#checkStart}
+     * @param tlsOnly the keys with the addresses of further ports, which the secret does not protect
+     */
+    public static List<Finding> checkStart(Table settings, Map<String, Object> node, String... tlsOnly) {
+        long id = Long.parseLong(node.get("node.id").toString());
+        boolean hasTls = !settings.text("tls.certificate").isEmpty();
+        List<String> keys = new ArrayList<>(List.of(NODE_ADDRESSES));
+        keys.addAll(List.of(tlsOnly));
+        List<Finding> findings = new ArrayList<>();
+        boolean isOpen = false;
+        for (String key : keys) {
+            try {
+                String own = Peers.parse(settings.texts(key).toArray(String[]::new))
+                        .addresses()
+                        .get(id);
+                if (own == null) {
+                    findings.add(Finding.invalid(key, key + " does not include this node, node " + id));
+                }
+                if (hasTls && settings.text(key).contains("_")) {
+                    findings.add(
+                            Finding.invalid(
+                                    key,
+                                    key
+                                            + ": TLS between nodes cannot verify a host name that contains _; rename the host or use an alias"));
+                }
+                isOpen |= own != null
+                        && !ConfigValues.isLoopback(own)
+                        && (!key.equals(NODE_ADDRESSES)
+                                || settings.text("secret").isEmpty());
+            } catch (IllegalArgumentException e) {
+                findings.add(Finding.invalid(key, key + ": " + e.getMessage()));
+            }
+        }
+        if (isOpen && !hasTls && !settings.flag("insecure")) {
+            findings.add(Finding.invalid(
+                    "",
+                    "a non-loopback address requires tls.certificate, tls.key and tls.trusted"
+                            + (tlsOnly.length > 0 ? "" : ", or a secret")
+                            + "; in a network that only the nodes can reach, you can set insecure = true instead"));
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,35 @@
+package org.rmqtt.api.config;
+
+import java.util.List;
+import java.util.Map;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Checks what annotations cannot express, such as a constraint between two keys. {@link MoreKeys#checks} names the class, which has
+ * a constructor without arguments.
+ *
+ * <p>It also runs while its bundle is not installed, and in {@code rmqttd check}, which has no framework. It may therefore use only
+ * {@code java.*}, this API and the classes of its own jar, without nested jars. It must be thread-safe, must not block, and must
+ * have no side effects.
+ */
+@ConsumerType
+public interface SettingsCheck {
+    /**
+     * Checks settings whose values are valid one by one, whenever they are loaded or changed.
+     *
+     * @throws InvalidSettingException instead of returning one finding that rejects the settings
+     */
+    default List<Finding> check(Table settings) {
+        return List.of();
+    }
+
+    /**
+     * Finds what would keep the plug-in from working on a node. Only {@code rmqttd check} calls this, for a plug-in that would be
+     * started. The plug-in itself has to handle these cases when it starts.
+     *
+     * @param node the values of {@code rmqtt.toml} by key, without listeners; {@code node.id} and {@code http.laddr} are always set
+     */
+    default List<Finding> checkStart(Table settings, Map<String, Object> node) {
+        return List.of();
+    }
+}

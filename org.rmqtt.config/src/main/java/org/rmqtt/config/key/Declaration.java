@@ -1,0 +1,110 @@
+package org.rmqtt.config.key;
+
+import java.io.IOException;
+import java.lang.annotation.AnnotationFormatError;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.jar.Attributes;
+import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.MoreKeys;
+
+/** One clause of the header {@value MoreKeys#HEADER}: a plug-in and its settings interface, which is loaded on first use. Thread-safe. */
+public final class Declaration {
+    private static final String ALWAYS = "configuration=always";
+
+    private final JarClasses classes;
+    private final String plugin;
+    private final String type;
+    private final boolean isAlwaysConfigured;
+    private final boolean isOnlyPlugin;
+    private Section section;
+
+    private Declaration(JarClasses classes, String clause, String plugins) throws IOException {
+        String[] parts = clause.strip().split("\\s*;\\s*");
+        String[] names = parts[0].split("\\s*=\\s*");
+        isAlwaysConfigured = parts.length == 2 && parts[1].equals(ALWAYS);
+        if (names.length != 2 || parts.length > 1 && !isAlwaysConfigured) {
+            throw new IOException(MoreKeys.HEADER + " is invalid: expected plug-in=interface, found " + clause);
+        }
+        this.classes = classes;
+        plugin = names[0];
+        type = names[1];
+        isOnlyPlugin = plugins != null && plugins.strip().equals(plugin);
+    }
+
+    /** The clauses in the manifest of a jar. */
+    static List<Declaration> of(BundleJar jar) throws IOException {
+        Attributes headers = jar.headers();
+        List<Declaration> all = new ArrayList<>();
+        if (headers.getValue(MoreKeys.HEADER) != null) {
+            JarClasses classes = new JarClasses(jar);
+            for (String clause : headers.getValue(MoreKeys.HEADER).split(",")) {
+                all.add(new Declaration(classes, clause, headers.getValue(PluginRegistry.HEADER)));
+            }
+        }
+        return all;
+    }
+
+    String plugin() {
+        return plugin;
+    }
+
+    boolean isAlwaysConfigured() {
+        return isAlwaysConfigured;
+    }
+
+    /** Whether the bundle has no other plug-in, so that this one starts with it. */
+    boolean isOnlyPlugin() {
+        return isOnlyPlugin;
+    }
+
+    /** The name of the settings interface. */
+    public String type() {
+        return type;
+    }
+
+    /** An entry of the jar, or null. */
+    public byte[] resource(String name) throws IOException {
+        return classes.jar.read(name);
+    }
+
+    /** Throws an {@link IllegalArgumentException} that names the jar if the interface cannot be loaded. */
+    synchronized Section section() {
+        if (section == null) {
+            try {
+                section = new Section(KeyCatalog.pid(plugin), KeySchema.of(classes.loadClass(type)));
+            } catch (ClassNotFoundException | RuntimeException | LinkageError | AnnotationFormatError e) {
+                throw unreadable(classes.jar, e);
+            }
+        }
+        return section;
+    }
+
+    static IllegalArgumentException unreadable(BundleJar jar, Throwable cause) {
+        return new IllegalArgumentException("failed to read the keys declared in " + jar.name() + ": " + cause, cause);
+    }
+
+    /** Loads from the API, then from one jar, then from what this bundle imports, such as the TOML parser. */
+    private static final class JarClasses extends ClassLoader {
+        private final BundleJar jar;
+
+        JarClasses(BundleJar jar) {
+            super(MoreKeys.class.getClassLoader());
+            this.jar = jar;
+        }
+
+        @Override
+        protected Class<?> findClass(String name) throws ClassNotFoundException {
+            try {
+                byte[] bytes = jar.read(name.replace('.', '/') + ".class");
+                return bytes == null
+                        ? Declaration.class.getClassLoader().loadClass(name)
+                        : defineClass(name, bytes, 0, bytes.length);
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
+            }
+        }
+    }
+}
