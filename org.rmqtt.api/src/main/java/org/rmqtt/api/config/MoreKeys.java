@@ -20,7 +20,7 @@ public @interface MoreKeys {
     /**
      * Names of plug-ins, each with an equals sign and its settings interface; separated by commas. With {@code
      * ;configuration=always} after the interface, a plug-in without a file gets an empty configuration, so that a component that
-     * requires one can start.
+     * requires one can start. With {@code ;configuration=listed} it gets one only while {@code plugins.default_startups} lists it.
      */
     String HEADER = "RMQTT-Keys";
 

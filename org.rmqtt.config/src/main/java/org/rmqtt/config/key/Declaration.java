@@ -13,19 +13,20 @@ import org.rmqtt.api.config.MoreKeys;
 /** One clause of the header {@value MoreKeys#HEADER}: a plug-in and its settings interface, which is loaded on first use. Thread-safe. */
 public final class Declaration {
     private static final String ALWAYS = "configuration=always";
+    private static final String LISTED = "configuration=listed";
 
     private final JarClasses classes;
     private final String plugin;
     private final String type;
-    private final boolean isAlwaysConfigured;
+    private final String attribute;
     private final boolean isOnlyPlugin;
     private Section section;
 
     private Declaration(JarClasses classes, String clause, String plugins) throws IOException {
-        String[] parts = clause.strip().split("\\s*;\\s*");
+        String[] parts = clause.strip().split("\\s*;\\s*", 2);
         String[] names = parts[0].split("\\s*=\\s*");
-        isAlwaysConfigured = parts.length == 2 && parts[1].equals(ALWAYS);
-        if (names.length != 2 || parts.length > 1 && !isAlwaysConfigured) {
+        attribute = parts.length < 2 ? "" : parts[1];
+        if (names.length != 2 || !List.of("", ALWAYS, LISTED).contains(attribute)) {
             throw new IOException(MoreKeys.HEADER + " is invalid: expected plug-in=interface, found " + clause);
         }
         this.classes = classes;
@@ -51,8 +52,9 @@ public final class Declaration {
         return plugin;
     }
 
-    boolean isAlwaysConfigured() {
-        return isAlwaysConfigured;
+    /** Whether it gets a configuration without a file, given the names in {@code plugins.default_startups}. */
+    boolean isConfigured(List<String> listed) {
+        return attribute.equals(ALWAYS) || attribute.equals(LISTED) && listed.contains(plugin);
     }
 
     /** Whether the bundle has no other plug-in, so that this one starts with it. */

@@ -93,10 +93,10 @@ public final class PluginCatalog {
         return shipped().keySet();
     }
 
-    /** The plug-ins that get a configuration even without a file. */
-    public synchronized List<String> alwaysConfigured() {
+    /** The plug-ins that get a configuration without a file, given the names in {@code plugins.default_startups}. */
+    public synchronized List<String> configured(List<String> listed) {
         return Stream.concat(shipped().values().stream(), deployed.declarations())
-                .filter(Declaration::isAlwaysConfigured)
+                .filter(each -> each.isConfigured(listed))
                 .map(Declaration::plugin)
                 .toList();
     }

@@ -65,6 +65,7 @@ public final class Loader {
         loader.files();
         loader.environment();
         loader.commandLine();
+        loader.configure(catalog.configured(loader.listed()));
         List<Loaded.BuiltInRules> builtIn = loader.builtInRules();
         PluginFiles.check(sources, catalog, loader.listed(), builtIn, loader.findings);
         loader.keys.keySet().forEach(loader::checkAsWhole);
@@ -79,10 +80,14 @@ public final class Loader {
         put("org.rmqtt.log", "to", "console", Source.DEFAULT);
         put("org.rmqtt.plugins", "default_startups", new String[0], Source.DEFAULT);
         put(HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
-        // their components require a configuration, so that they never start before their files are read
-        Stream.of(DefaultPlugins.FIRST, DefaultPlugins.SECURITY, catalog.alwaysConfigured())
-                .flatMap(List::stream)
-                .forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
+        configure(DefaultPlugins.FIRST);
+        configure(DefaultPlugins.SECURITY);
+        configure(catalog.configured(List.of()));
+    }
+
+    /** A component that requires a configuration never starts before its file is read, but needs one without a file too. */
+    private void configure(List<String> plugins) {
+        plugins.forEach(plugin -> values.putIfAbsent(KeyCatalog.pid(plugin), new LinkedHashMap<>()));
     }
 
     private void put(String pid, String property, Object value, Source source) {

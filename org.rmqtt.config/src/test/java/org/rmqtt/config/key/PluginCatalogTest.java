@@ -244,11 +244,12 @@ class PluginCatalogTest {
         Files.writeString(folder.resolve("other.jar"), "no jar");
         assertThat(catalog.refresh()).isFalse();
 
-        write("fence.jar", "acme-fence", "acme-fence=Fence;configuration=always");
+        write("fence.jar", "acme-fence", "acme-fence=Fence;configuration=listed");
         assertThat(catalog.refresh()).isTrue();
         assertThat(catalog.refresh()).isFalse();
         assertThat(catalog.pluginOf("org.acme.fence")).contains("acme-fence");
-        assertThat(catalog.alwaysConfigured()).containsExactly("acme-fence");
+        assertThat(catalog.configured(List.of("acme-fence"))).containsExactly("acme-fence");
+        assertThat(catalog.configured(List.of())).isEmpty();
 
         write("fence.jar", "acme-fence", "acme-fence=MineConfig");
         assertThat(catalog.refresh()).isTrue();
