@@ -100,8 +100,11 @@ public final class PluginStarter {
     /** Components also start and fail without a bundle event, when their configuration comes. */
     private static final long SECURITY_MILLIS = 1000;
 
+    private static final long DEPLOYMENTS_MILLIS = 1000;
+
     private final Plugins plugins;
     private final SecurityWatch security;
+    private final DeploymentWatch deployments;
     private final ServiceRegistration<AlarmSource> alarms;
     private final ServiceRegistration<PluginRegistry> registration;
     private final ScheduledExecutorService later = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -134,6 +137,7 @@ public final class PluginStarter {
         this.context = context;
         plugins = new Plugins(context, components, configurations, access::dismiss);
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
+        deployments = new DeploymentWatch(plugins, new Deployments(context));
         security = new SecurityWatch(context, components, access);
         alarms = context.registerService(AlarmSource.class, security, null);
         context.addBundleListener(arrivals);
@@ -151,6 +155,8 @@ public final class PluginStarter {
                     gate.open(late);
                     later.scheduleWithFixedDelay(
                             this::checkSecurity, SECURITY_MILLIS, SECURITY_MILLIS, TimeUnit.MILLISECONDS);
+                    later.scheduleWithFixedDelay(
+                            this::checkDeployments, DEPLOYMENTS_MILLIS, DEPLOYMENTS_MILLIS, TimeUnit.MILLISECONDS);
                     banner.printWhenListening(
                             () -> later.schedule(
                                     () -> {
@@ -192,7 +198,7 @@ public final class PluginStarter {
                 continue;
             }
             if (listed.contains(name)) {
-                attempt(() -> plugins.start(name));
+                start(name);
                 security.listed(name);
                 lookAfter(name);
             } else {
@@ -213,6 +219,24 @@ public final class PluginStarter {
             security.check();
         } catch (IllegalStateException | IllegalArgumentException e) {
             LOG.debug("A bundle changed while its components were inspected", e);
+        }
+    }
+
+    private void checkDeployments() {
+        try {
+            deployments.check();
+        } catch (RuntimeException e) {
+            // it would cancel all later checks
+            LOG.debug("A deployed bundle changed while it was inspected", e);
+        }
+    }
+
+    private void start(String name) {
+        try {
+            plugins.start(name);
+        } catch (PluginException e) {
+            LOG.error("{}", e.getMessage());
+            deployments.reported(name);
         }
     }
 
@@ -238,6 +262,10 @@ public final class PluginStarter {
 
     /** What a plug-in lacked that could not start may have come. */
     private void bundleChanged(BundleEvent event) {
+        if (event.getType() == BundleEvent.STARTED) {
+            plugins.started(event.getBundle());
+            deployments.started(event.getBundle());
+        }
         if (event.getType() == BundleEvent.STARTED && listening.isDone()) {
             checkSecurity();
         }

@@ -20,6 +20,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.startlevel.BundleStartLevel;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
@@ -53,6 +54,14 @@ final class Plugins implements PluginRegistry {
     /** Gets the symbolic name of a bundle that has been stopped on purpose. */
     private final Consumer<String> onStopped;
 
+    private final Deployments deployments;
+    private final MissingRequirements requirements;
+    private final ComponentProblems problems;
+    private final Map<Bundle, StartFailure> startFailures = new ConcurrentHashMap<>();
+
+    /** Applies until the bundle is modified again. */
+    private record StartFailure(long modified, String reason) {}
+
     private final Set<String> asked = new TreeSet<>();
 
     /** Those that were to start and could not, with what was said of them. */
@@ -69,6 +78,9 @@ final class Plugins implements PluginRegistry {
         this.configurations = configurations;
         this.parts = new CoreParts(components);
         this.switches = new PluginSwitches(context);
+        this.deployments = new Deployments(context);
+        this.requirements = new MissingRequirements(context);
+        this.problems = new ComponentProblems(context, components, configurations);
     }
 
     /** Those parts of the core that can be switched off. */
@@ -136,9 +148,11 @@ final class Plugins implements PluginRegistry {
 
     @Override
     public List<PluginView> plugins() {
-        List<PluginView> views = new ArrayList<>();
+        List<PluginView> views = deployed();
         for (Bundle bundle : context.getBundles()) {
-            names(bundle).forEach(name -> views.add(view(name, bundle)));
+            if (!deployments.has(bundle)) {
+                names(bundle).forEach(name -> views.add(view(name, bundle)));
+            }
         }
 
         views.addAll(parts.views());
@@ -152,6 +166,24 @@ final class Plugins implements PluginRegistry {
         return views;
     }
 
+    /** The plug-ins that are not shipped. A deployed library is among them only while it fails, under its symbolic name. */
+    List<PluginView> deployed() {
+        List<PluginView> views = new ArrayList<>(deployments.ignoredJars());
+        for (Bundle bundle : deployments.bundles()) {
+            try {
+                names(bundle).forEach(name -> views.add(view(name, bundle)));
+                if (names(bundle).isEmpty()) {
+                    Optional.of(view(bundle.getSymbolicName(), bundle))
+                            .filter(view -> view.state() == State.FAILED)
+                            .ifPresent(views::add);
+                }
+            } catch (IllegalStateException | IllegalArgumentException e) {
+                LOG.debug("Bundle {} changed while it was inspected", bundle.getSymbolicName(), e);
+            }
+        }
+        return views;
+    }
+
     private static List<String> names(Bundle bundle) {
         String header = bundle.getHeaders("").get(HEADER);
         return header == null ? List.of() : List.of(header.split("\\s*,\\s*"));
@@ -160,7 +192,13 @@ final class Plugins implements PluginRegistry {
     private PluginView view(String name, Bundle bundle) {
         String version = bundle.getVersion().toString();
         if (bundle.getState() != Bundle.ACTIVE) {
-            return new PluginView(name, version, State.STOPPED, stateName(bundle.getState()));
+            boolean isWanted = unstarted.containsKey(name)
+                    || bundle.getState() != Bundle.UNINSTALLED
+                            && bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
+            String reason = isWanted ? whyInactive(bundle) : "";
+            return reason.isEmpty()
+                    ? new PluginView(name, version, State.STOPPED, stateName(bundle.getState()))
+                    : new PluginView(name, version, State.FAILED, reason);
         }
         if (names(bundle).size() > 1 && !switches.isOn(name)) {
             return new PluginView(name, version, State.STOPPED, "");
@@ -171,27 +209,42 @@ final class Plugins implements PluginRegistry {
 
     /** What the components of a bundle lack, or why they failed. */
     private String trouble(String name, Bundle bundle) {
-        List<String> troubles = new ArrayList<>();
-        for (ComponentDescriptionDTO description : components.getComponentDescriptionDTOs(bundle)) {
-            if (names(bundle).size() > 1 && !description.name.startsWith(KeyCatalog.pid(name))) {
-                continue;
-            }
-            for (ComponentConfigurationDTO component : components.getComponentConfigurationDTOs(description)) {
-                if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
-                    troubles.add(description.name + " failed: " + firstLine(component.failure));
-                } else if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
-                    troubles.add(description.name + " is waiting for "
-                            + Arrays.stream(component.unsatisfiedReferences)
-                                    .map(reference -> reference.name)
-                                    .collect(Collectors.joining(", ")));
-                }
-            }
-        }
-        return String.join("; ", troubles);
+        return problems.of(name, bundle, names(bundle).size() > 1 ? KeyCatalog.pid(name) : "", deployments.has(bundle));
     }
 
-    private static String firstLine(String text) {
-        return text == null ? "" : text.lines().findFirst().orElse("");
+    /** Why a bundle does not resolve, or why its last start failed; empty if neither is known. */
+    String whyInactive(Bundle bundle) {
+        String missing = requirements.of(bundle);
+        StartFailure failure = startFailures.get(bundle);
+        return missing.isEmpty() && failure != null && failure.modified() == bundle.getLastModified()
+                ? failure.reason()
+                : missing;
+    }
+
+    /** Starts a bundle that is marked as started; a failure shows in its view. */
+    void tryToStart(Bundle bundle) {
+        try {
+            bundle.start(Bundle.START_TRANSIENT);
+        } catch (BundleException e) {
+            explain(bundle, e);
+        }
+    }
+
+    private String explain(Bundle bundle, BundleException e) {
+        boolean isActivator =
+                e.getType() == BundleException.ACTIVATOR_ERROR || e.getCause() instanceof ClassNotFoundException;
+        String reason = isActivator && e.getCause() != null
+                ? "the activator failed: "
+                        + ComponentProblems.cause(e.getCause().toString())
+                : String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
+        startFailures.keySet().removeIf(each -> each.getState() == Bundle.UNINSTALLED);
+        startFailures.put(bundle, new StartFailure(bundle.getLastModified(), reason));
+        return whyInactive(bundle);
+    }
+
+    /** A bundle has started, whoever started it. */
+    void started(Bundle bundle) {
+        startFailures.remove(bundle);
     }
 
     private static String stateName(int state) {
@@ -212,14 +265,16 @@ final class Plugins implements PluginRegistry {
         Bundle bundle;
         try {
             bundle = find(name);
-            start(name, bundle);
-        } catch (BundleException e) {
-            String trouble = "plug-in " + name + " failed to start: " + e.getMessage();
-            unstarted.put(name, trouble);
-            throw new PluginException(trouble, e);
         } catch (PluginException e) {
             unstarted.put(name, "");
             throw e;
+        }
+        try {
+            start(name, bundle);
+        } catch (BundleException e) {
+            String trouble = "plug-in " + name + " failed to start: " + explain(bundle, e);
+            unstarted.put(name, trouble);
+            throw new PluginException(trouble, e);
         }
         unstarted.remove(name);
         String trouble = trouble(name, bundle);
@@ -255,8 +310,11 @@ final class Plugins implements PluginRegistry {
                     started.add(name);
                 }
             } catch (BundleException e) {
-                String trouble = "plug-in " + name + " failed to start: " + e.getMessage();
-                if (unstarted.replace(name, trouble) != null && !trouble.equals(each.getValue())) {
+                String trouble = "plug-in " + name + " failed to start: " + explain(bundle.get(), e);
+                // DeploymentWatch logs the others
+                if (unstarted.replace(name, trouble) != null
+                        && !trouble.equals(each.getValue())
+                        && !deployments.has(bundle.get())) {
                     LOG.error("{}", trouble);
                 }
             }
@@ -343,7 +401,8 @@ final class Plugins implements PluginRegistry {
 
     private Optional<Bundle> look(String name) {
         return Arrays.stream(context.getBundles())
-                .filter(bundle -> names(bundle).contains(name))
+                .filter(bundle -> names(bundle).contains(name)
+                        || names(bundle).isEmpty() && deployments.has(bundle) && name.equals(bundle.getSymbolicName()))
                 .findFirst();
     }
 

@@ -1,0 +1,100 @@
+package org.rmqtt.runtime.plugin;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.startlevel.BundleStartLevel;
+import org.rmqtt.api.broker.PluginView;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Logs one line for each deployed bundle that does not run, and another one when the reason changes. Nothing reports these failures:
+ * File Install starts the bundles, and components start by themselves. A failure counts once two checks in a row have seen it.
+ */
+final class DeploymentWatch {
+    private static final Logger LOG = LoggerFactory.getLogger(DeploymentWatch.class);
+
+    private final Plugins plugins;
+    private final Deployments deployments;
+
+    /** The failures that are in the log, by name. */
+    private final Map<String, PluginView> logged = new ConcurrentHashMap<>();
+
+    /** The revisions that have run or have been tried. */
+    private final Set<Revision> tried = ConcurrentHashMap.newKeySet();
+
+    private Set<PluginView> previousFailures = Set.of();
+    private Set<Revision> previouslyIdle = Set.of();
+
+    private record Revision(Bundle bundle, long modified) {
+        Revision(Bundle bundle) {
+            this(bundle, bundle.getLastModified());
+        }
+    }
+
+    DeploymentWatch(Plugins plugins, Deployments deployments) {
+        this.plugins = plugins;
+        this.deployments = deployments;
+    }
+
+    /** Any thread. */
+    void started(Bundle bundle) {
+        if (deployments.has(bundle)) {
+            tried.add(new Revision(bundle));
+        }
+    }
+
+    /** Someone else has logged why a plug-in does not run. Any thread. */
+    void reported(String name) {
+        plugins.deployed().stream()
+                .filter(view -> view.name().equals(name) && view.state() == PluginView.State.FAILED)
+                .forEach(view -> logged.put(name, view));
+    }
+
+    /** One thread at a time. */
+    void check() {
+        tryIdleBundles();
+        Map<String, PluginView> failures = new HashMap<>();
+        for (PluginView view : plugins.deployed()) {
+            if (view.state() == PluginView.State.FAILED) {
+                failures.put(view.name(), view);
+                if (previousFailures.contains(view) && !view.equals(logged.put(view.name(), view))) {
+                    LOG.error(
+                            "Plug-in {} failed to start: {}",
+                            (view.name() + " " + view.version()).strip(),
+                            view.detail());
+                }
+            } else if (view.state() == PluginView.State.ACTIVE && logged.containsKey(view.name())) {
+                LOG.info("Plug-in {} {} is running now", view.name(), view.version());
+            }
+        }
+        logged.keySet().retainAll(failures.keySet());
+        previousFailures = Set.copyOf(failures.values());
+    }
+
+    /**
+     * File Install discards the exception of an activator, and the resolver's explanation of a conflict. The only way to get them is to
+     * start the bundle once more.
+     */
+    private void tryIdleBundles() {
+        List<Bundle> bundles = deployments.bundles();
+        tried.removeIf(revision -> revision.bundle().getState() == Bundle.UNINSTALLED
+                || revision.modified() != revision.bundle().getLastModified());
+        bundles.stream().filter(bundle -> bundle.getState() == Bundle.ACTIVE).forEach(this::started);
+        Set<Revision> idle = bundles.stream()
+                .filter(bundle -> bundle.getState() == Bundle.INSTALLED || bundle.getState() == Bundle.RESOLVED)
+                .filter(bundle -> bundle.adapt(BundleStartLevel.class).isPersistentlyStarted())
+                .filter(bundle -> plugins.whyInactive(bundle).isEmpty())
+                .map(Revision::new)
+                .collect(Collectors.toSet());
+        idle.stream()
+                .filter(revision -> previouslyIdle.contains(revision) && tried.add(revision))
+                .forEach(revision -> plugins.tryToStart(revision.bundle()));
+        previouslyIdle = idle;
+    }
+}
