@@ -7,7 +7,7 @@ const closed = (key, value) => (value?.type === "object" && value.properties ? {
 const { paths, components } = JSON.parse(await (await fetch(url + "/dashboard/openapi.json")).text(), closed);
 const ajv = new Ajv({ strict: false, validateFormats: false });
 
-const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", version: 1 };
+const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", version: 1, bundle: "org.example" };
 const bodies = {
   start_trace: { topic: "#" },
   subscribe: { clientid: "typed", topics: "a/#,b,c/#/d" },
@@ -25,7 +25,7 @@ const bodies = {
   set_cluster_node: { grpc_addr: "127.0.0.1:1", raft_addr: "127.0.0.1:2" },
   give_up_nodes: { nodes: [2] },
 };
-const refused = /kick_client|set_leader|cluster_node|give_up|roll_back/;
+const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|_jar$/;
 const faults = [];
 
 function check(name, schema, value) {
@@ -35,7 +35,7 @@ function check(name, schema, value) {
 async function call(path, method, { operationId: name, parameters, requestBody, responses }) {
   const own = { ...values, ...(/bridge/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
   const query = new URLSearchParams(parameters.filter((each) => each.in === "query" && each.required).map((each) => [each.name, own[each.name]]));
-  if (requestBody) check(name, requestBody.content["application/json"].schema, bodies[name]);
+  if (requestBody?.content["application/json"]) check(name, requestBody.content["application/json"].schema, bodies[name]);
   const headers = { Authorization: "Bearer open", "Content-Type": "application/json" };
   const response = await fetch(`${url}${path.replace(/{(\w+)}/g, (all, key) => own[key])}?${query}`, { method, headers, body: JSON.stringify(bodies[name]) });
   const [type] = response.headers.get("Content-Type").split(";");

@@ -19,9 +19,10 @@ export async function call(method, path, body) {
   if (/[^ -\xff]/.test(token.get())) throw failure(401, t("This token is invalid or has expired."));
   const headers = {};
   if (token.get()) headers.Authorization = "Bearer " + token.get();
-  if (body !== undefined) headers["Content-Type"] = "application/json";
+  const isJar = body instanceof Blob;
+  if (body !== undefined) headers["Content-Type"] = isJar ? "application/java-archive" : "application/json";
   // a trace is ended while its tab closes
-  const request = { method, headers, body: JSON.stringify(body), keepalive: method === "DELETE" };
+  const request = { method, headers, body: isJar ? body : JSON.stringify(body), keepalive: method === "DELETE" };
   const response = await fetch(location.origin + "/api/v1" + path, request).catch(() => {
     throw failure(0, t("The node that serves this page is unreachable."));
   });

@@ -8,7 +8,8 @@ const description = await (await fetch(location.origin + "/dashboard/openapi.jso
 function form(path, method, operation) {
   const out = el("pre", { "aria-live": "polite" });
   const inputs = operation.parameters.map((parameter) => el("input", { name: parameter.name, placeholder: parameter.name, "aria-label": parameter.name, required: parameter.required }));
-  const body = operation.requestBody ? el("textarea", { name: "body", "aria-label": "body" }, "{}") : null;
+  const isJar = operation.requestBody?.content["application/java-archive"];
+  const body = isJar ? el("input", { type: "file", name: "body", "aria-label": "body", required: true }) : operation.requestBody ? el("textarea", { name: "body", "aria-label": "body" }, "{}") : null;
   const send = async (event) => {
     event.preventDefault();
     let filled = path.replace("/api/v1", "");
@@ -19,7 +20,7 @@ function form(path, method, operation) {
       else if (value) query.push(parameter.name + "=" + encodeURIComponent(value));
     });
     try {
-      const answer = await call(method.toUpperCase(), filled + (query.length ? "?" + query.join("&") : ""), body ? JSON.parse(body.value) : undefined);
+      const answer = await call(method.toUpperCase(), filled + (query.length ? "?" + query.join("&") : ""), isJar ? body.files[0] : body ? JSON.parse(body.value) : undefined);
       if (answer instanceof Blob) download(operation.operationId + ".zip", answer);
       else out.textContent = typeof answer === "string" ? answer : JSON.stringify(answer, null, 2);
     } catch (error) {

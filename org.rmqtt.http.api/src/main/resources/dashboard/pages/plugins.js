@@ -2,6 +2,7 @@
 import { everywhere, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { ask, button } from "/dashboard/forms.js";
+import { jars } from "/dashboard/pages/jars.js";
 import { change, configure, nodeChoice } from "/dashboard/pages/settings.js";
 import { actions, badge, long, missing, table, warning } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
@@ -41,7 +42,7 @@ function buttons(name, places, isCluster) {
 }
 
 export async function plugins() {
-  const rows = await get("/plugins");
+  const [rows, deployed] = await Promise.all([get("/plugins"), may("administer") && jars()]);
   const all = answering(rows).flatMap((row) => row.plugins.map((plugin) => ({ node: row.node, ...plugin })));
   const detail = (place) => place.state !== "STOPPED" && el("div", { class: "soft" }, long(fromServer(place.descr)));
   const cell = (place) => place && [badge(TONES[place.state] ?? "bad", t(place.state)), detail(place)];
@@ -49,13 +50,14 @@ export async function plugins() {
     name,
     ...rows.map((row) => cell(places.find((place) => place.node === row.node))),
     [...new Set(places.map((place) => place.version))].join(", "),
-    may("administer") && buttons(name, places, rows.length > 1),
+    may("administer") && !name.endsWith(".jar") && buttons(name, places, rows.length > 1),
   ];
   const isInUse = ([, places]) => places.some((place) => place.state !== "STOPPED");
   const byName = [...Map.groupBy(all, (plugin) => plugin.name)].sort((a, b) => isInUse(b) - isInUse(a));
   return [
     missing(rows.map((row) => ({ node_id: row.node, error: !Array.isArray(row.plugins) && row.plugins }))),
     table(["Plug-in", ...rows.map((row) => t("Node {0}", row.node)), "Version", ""], byName.map(line)),
+    deployed,
   ];
 }
 plugins.seconds = 5;

@@ -60,7 +60,9 @@ public final class Catalog {
                     Key.of("default_startups", new ValueType.Texts()),
                     Key.of("disabled_default_startups", new ValueType.Texts()),
                     Key.of("node_local_keys", new ValueType.Texts()),
-                    Key.of("boot_timeout", new ValueType.Duration("0", "1h"))),
+                    Key.of("boot_timeout", new ValueType.Duration("0", "1h")),
+                    Key.of("allow_upload", BOOL),
+                    Key.of("max_upload_size", new ValueType.Size("1KB", "256MB", false))),
             "mqtt",
             new Section(
                     "org.rmqtt.mqtt",

@@ -59,6 +59,7 @@ import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.http.api.deploy.JarEndpoints;
 import org.rmqtt.http.api.endpoints.AccessEndpoints;
 import org.rmqtt.http.api.endpoints.BackupArchive;
 import org.rmqtt.http.api.endpoints.BridgeTestEndpoint;
@@ -236,6 +237,7 @@ public final class HttpApi implements ConfigurationListener {
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new PluginForms(context, queries, keys, () -> metatypes).addTo(all);
         new BridgeTestEndpoint(context, runtime, plugins).addTo(all);
+        new JarEndpoints(context, configurations, queries, data.resolve("http-api-jars")).addTo(all);
         new DiagnosticArchive(context, queries, configurations).addTo(all);
         new BackupArchive(runtime.nodeId(), data.resolve("http-api-backup"), () -> backups).addTo(all);
         services.add(context.registerService(Alarms.class, alarms, null));

@@ -171,9 +171,10 @@ class HttpApiBadInputIT {
             String path = endpoint.get("path").getAsString().replace("/api/v1", "");
             String filled = path.replace("{id}", "1").replaceAll("\\{\\*?\\w+}", "x");
             wrong.add(said(method, filled + "?no_such_parameter=1", null, 400));
-            wrong.add(said(method, filled, "{\"a\":", 400));
-            wrong.add(said(method, filled, "[]", 400));
-            wrong.add(said(method, filled, "{\"payload\":\"" + "x".repeat(200_000) + "\"}", 413));
+            boolean isUpload = endpoint.get("name").getAsString().equals("upload_jar");
+            wrong.add(said(method, filled, "{\"a\":", isUpload ? 415 : 400));
+            wrong.add(said(method, filled, "[]", isUpload ? 415 : 400));
+            wrong.add(said(method, filled, "{\"payload\":\"" + "x".repeat(200_000) + "\"}", isUpload ? 415 : 413));
             wrong.add(said("PATCH", filled, null, 405));
             if (path.contains("{id}")) {
                 wrong.add(said(method, filled.replace("/1", "/-1"), null, 400));

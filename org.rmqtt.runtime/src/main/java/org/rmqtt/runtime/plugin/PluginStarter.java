@@ -90,6 +90,18 @@ public final class PluginStarter {
                         "The maximum time that listeners wait at startup for every started plug-in to become ready or fail. After the timeout the listeners open. While the cluster is unavailable, also because its configuration file is invalid, CONNECT is refused with 0x88 (3 in MQTT 3).")
         @Takes(value = Takes.Form.DURATION, from = "0", to = "1h", change = "start")
         String boot__timeout() default "60s";
+
+        /** Read by the HTTP API. */
+        @AttributeDefinition(
+                name = "Allow uploads",
+                description =
+                        "Whether administrators may upload, roll back and remove the jars of the `--plugins-dir` directory through the HTTP API and the dashboard. An uploaded jar runs with all privileges of the broker. Set it on every node: the HTTP API cannot change it, and nodes do not share it.")
+        boolean allow__upload() default false;
+
+        /** Read by the HTTP API. */
+        @AttributeDefinition(name = "Maximum upload size", description = "The maximum size of an uploaded jar.")
+        @Takes(value = Takes.Form.SIZE, from = "1KB", to = "256MB")
+        String max__upload__size() default "64MB";
     }
 
     /** What the first clients need is loaded when they connect, and that comes before what else there is to do. */

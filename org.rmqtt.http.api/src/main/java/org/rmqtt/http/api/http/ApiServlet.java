@@ -6,6 +6,7 @@ import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Collections;
@@ -65,10 +66,13 @@ public final class ApiServlet extends HttpServlet {
             if (caller != null) {
                 caller.require(needed);
             }
+            boolean acceptsJar = Contract.of(endpoint).acceptsJar();
             asked = new Request(
                     endpoint.match(segments(request)),
                     query(endpoint, request),
-                    body(request, now),
+                    acceptsJar ? null : body(request, now),
+                    acceptsJar ? jar(request) : null,
+                    new JsonObject(),
                     accepted(request),
                     now.maxRows(),
                     caller);
@@ -216,6 +220,14 @@ public final class ApiServlet extends HttpServlet {
             Thread.currentThread().interrupt();
             throw new ApiException(503, "the node is shutting down");
         }
+    }
+
+    /** Like JSON, this is a type that a page of another site cannot send without a preflight request. */
+    private static InputStream jar(HttpServletRequest request) throws IOException {
+        if (!Contract.JAR_TYPE.equals(request.getContentType())) {
+            throw new ApiException(415, "the header Content-Type must be " + Contract.JAR_TYPE);
+        }
+        return request.getInputStream();
     }
 
     /** A body must say that it is JSON: a page of another site cannot send that without being asked first. */

@@ -57,7 +57,7 @@ public final class Audit implements AuditLog {
             return;
         }
         if (status != 401 && status != 403) {
-            String about = asked == null ? "" : about(asked.body());
+            String about = asked == null ? "" : about(asked);
             String token = asked == null ? "" : asked.caller().name();
             LOG.info("{}: {}{}{}", line(request), status, about, token.isEmpty() ? "" : " by " + token);
             // who may change nothing must not push out what others have changed
@@ -121,7 +121,11 @@ public final class Audit implements AuditLog {
         return text.length() <= MAX_CHARS ? text : text.substring(0, MAX_CHARS) + "...";
     }
 
-    private static String about(JsonObject body) {
+    private static String about(Request asked) {
+        if (!asked.audited().isEmpty()) {
+            return " " + cut(Json.GSON.toJson(asked.audited()));
+        }
+        JsonObject body = asked.body();
         if (body == null) {
             return "";
         }

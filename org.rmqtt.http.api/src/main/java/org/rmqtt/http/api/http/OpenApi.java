@@ -86,6 +86,12 @@ final class OpenApi {
         }
         JsonObject responses = Json.of("200", response("Success", contract.answer()));
         statuses.forEach(status -> responses.add(status, response(STATUSES.get(status), "Failure")));
+        if (contract.acceptsJar()) {
+            responses.add("415", response("The body is not " + Contract.JAR_TYPE, "Failure"));
+        }
+        if (contract.statuses().contains("413")) {
+            responses.add("413", response("The jar is larger than plugins.max_upload_size", "Failure"));
+        }
         if (contract.statuses().contains("503")) {
             responses.add("503", response("Unhealthy", contract.answer()));
         }
@@ -101,6 +107,7 @@ final class OpenApi {
         return switch (type) {
             case "plain" -> Json.of("text/plain", Json.of("schema", OpenApiSchemas.type("string")));
             case "zip" -> Json.of("application/zip", Json.of("schema", Json.of("type", "string", "format", "binary")));
+            case "jar" -> Json.of(Contract.JAR_TYPE, Json.of("schema", Json.of("type", "string", "format", "binary")));
             default -> Json.of("application/json", Json.of("schema", OpenApiSchemas.type(type)));
         };
     }

@@ -3,6 +3,7 @@ package org.rmqtt.http.api.http;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import java.io.InputStream;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -18,6 +19,8 @@ import org.rmqtt.api.mqtt.Topics;
  * @param path the parameters of the path
  * @param query the query parameters
  * @param body the JSON body, or null
+ * @param upload the unread body of an endpoint that accepts a file, or null
+ * @param audited what the handler adds to the audit log about a change that has no JSON body
  * @param accept the header of that name; empty if there is none
  * @param maxRows the most rows that an answer has
  * @param caller who asks; null for a probe
@@ -26,6 +29,8 @@ public record Request(
         Map<String, String> path,
         Map<String, String> query,
         JsonObject body,
+        InputStream upload,
+        JsonObject audited,
         String accept,
         int maxRows,
         Caller caller) {

@@ -1,0 +1,171 @@
+package org.rmqtt.http.api.deploy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.Directories;
+import org.rmqtt.api.config.WholeFile;
+import org.rmqtt.http.api.http.ApiException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The jars that this node deploys, and for each bundle the jar that it had before. Thread-safe; blocks. */
+final class JarStore {
+    /** The limit of the deployed jars, and also of the previous ones. */
+    static final int MAX_JARS = 64;
+
+    private static final Logger LOG = LoggerFactory.getLogger(JarStore.class);
+
+    private final JarDirectory deployed;
+    private final JarDirectory previous;
+
+    /** A directory of jars. A file is hashed again only after it has changed. */
+    private static final class JarDirectory {
+        private final Path directory;
+        private Map<Stamp, Optional<BundleJar>> known = Map.of();
+
+        private record Stamp(Path file, Object key, long bytes, FileTime modified) {}
+
+        JarDirectory(Path directory) {
+            this.directory = directory;
+        }
+
+        List<BundleJar> jars() throws IOException {
+            Map<Stamp, Optional<BundleJar>> now = new HashMap<>();
+            for (Path file : files()) {
+                try {
+                    BasicFileAttributes status = Files.readAttributes(file, BasicFileAttributes.class);
+                    Stamp stamp = new Stamp(file, status.fileKey(), status.size(), status.lastModifiedTime());
+                    now.put(stamp, known.containsKey(stamp) ? known.get(stamp) : read(file));
+                } catch (NoSuchFileException e) {
+                    LOG.debug("{} was deleted while it was read", file);
+                }
+            }
+            known = now;
+            return now.values().stream().flatMap(Optional::stream).toList();
+        }
+
+        List<Path> files() throws IOException {
+            if (directory == null || !Files.isDirectory(directory)) {
+                return List.of();
+            }
+            try (Stream<Path> files = Files.list(directory)) {
+                return files.filter(file -> file.toString().endsWith(".jar") && Files.isRegularFile(file))
+                        .toList();
+            }
+        }
+
+        private static Optional<BundleJar> read(Path file) throws IOException {
+            try {
+                return Optional.of(BundleJar.read(file));
+            } catch (ApiException notABundle) {
+                // the list of plug-ins explains it
+                return Optional.empty();
+            }
+        }
+
+        Optional<BundleJar> find(String bundle) throws IOException {
+            List<BundleJar> found =
+                    jars().stream().filter(jar -> jar.bundle().equals(bundle)).toList();
+            if (found.size() > 1) {
+                throw new ApiException(409, directory + " has several jars of " + bundle + "; delete all but one");
+            }
+            return found.stream().findAny();
+        }
+    }
+
+    /** The directory of the deployed jars is null if the node has none. */
+    JarStore(Path deployedDirectory, Path previousDirectory) {
+        deployed = new JarDirectory(deployedDirectory);
+        previous = new JarDirectory(previousDirectory);
+    }
+
+    synchronized List<BundleJar> deployed() throws IOException {
+        return deployed.jars();
+    }
+
+    synchronized List<BundleJar> previous() throws IOException {
+        return previous.jars();
+    }
+
+    synchronized Optional<BundleJar> deployed(String bundle) throws IOException {
+        return deployed.find(bundle);
+    }
+
+    synchronized Optional<BundleJar> previous(String bundle) throws IOException {
+        return previous.find(bundle);
+    }
+
+    /**
+     * The file that has the bundle, whatever its name, or else a new one.
+     *
+     * @throws ApiException with status 409 if there can be none
+     */
+    synchronized Path target(String bundle) throws IOException {
+        Optional<BundleJar> current = deployed.find(bundle);
+        if (current.isPresent()) {
+            return current.get().file();
+        }
+        Path file = deployed.directory.resolve(bundle + ".jar");
+        if (Files.exists(file)) {
+            throw new ApiException(409, file + " exists and is not a jar of " + bundle);
+        }
+        if (deployed.files().size() >= MAX_JARS) {
+            throw new ApiException(409, deployed.directory + " already has the maximum of " + MAX_JARS + " jars");
+        }
+        return file;
+    }
+
+    /**
+     * Moves a file of the same directory into place, atomically. The jar that is already deployed changes nothing, so that a repeated
+     * request does not overwrite the previous jar.
+     *
+     * @return whether anything has changed
+     */
+    synchronized boolean deploy(BundleJar staged) throws IOException {
+        Optional<BundleJar> current = deployed.find(staged.bundle());
+        if (current.isPresent() && current.get().sha256().equals(staged.sha256())) {
+            return false;
+        }
+        Path target = target(staged.bundle());
+        if (current.isPresent()) {
+            saveAsPrevious(current.get());
+        }
+        WholeFile.exchange(staged.file(), target);
+        return true;
+    }
+
+    /** Returns whether the bundle had a jar. */
+    synchronized boolean remove(String bundle) throws IOException {
+        Optional<BundleJar> current = deployed.find(bundle);
+        if (current.isPresent()) {
+            saveAsPrevious(current.get());
+            Files.delete(current.get().file());
+        }
+        return current.isPresent();
+    }
+
+    private void saveAsPrevious(BundleJar jar) throws IOException {
+        Directories.createDurably(previous.directory);
+        Path copy = previous.directory.resolve("previous.tmp");
+        Files.copy(jar.file(), copy, StandardCopyOption.REPLACE_EXISTING);
+        WholeFile.exchange(copy, previous.directory.resolve(jar.bundle() + ".jar"));
+        List<Path> files = new ArrayList<>(previous.files());
+        files.sort(Comparator.comparingLong(file -> file.toFile().lastModified()));
+        for (Path oldest : files.subList(0, Math.max(0, files.size() - MAX_JARS))) {
+            Files.delete(oldest);
+            LOG.info("Deleted {}: at most {} previous jars are stored for a rollback", oldest, MAX_JARS);
+        }
+    }
+}
