@@ -69,6 +69,7 @@
             <rmqtt.cycles>${rmqtt.cycles}</rmqtt.cycles>
             <rmqtt.seeds>${rmqtt.seeds}</rmqtt.seeds>
             <rmqtt.cluster.cycles>${rmqtt.cluster.cycles}</rmqtt.cluster.cycles>
+            <rmqtt.swap.cycles>${rmqtt.swap.cycles}</rmqtt.swap.cycles>
             <rmqtt.subscriptions>${rmqtt.subscriptions}</rmqtt.subscriptions>
           </systemPropertyVariables>
         </configuration>
@@ -82,6 +83,7 @@
     <rmqtt.cycles>5</rmqtt.cycles>
     <rmqtt.seeds>20</rmqtt.seeds>
     <rmqtt.cluster.cycles>3</rmqtt.cluster.cycles>
+    <rmqtt.swap.cycles>30</rmqtt.swap.cycles>
     <rmqtt.subscriptions>20000</rmqtt.subscriptions>
   </properties>
 </project>

@@ -1,0 +1,60 @@
+package org.rmqtt.itest.swap;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
+
+/**
+ * The class loaders and threads of a broker after a full garbage collection.
+ *
+ * @param counts class loaders by type, and threads by name without its numbers
+ */
+record Footprint(Map<String, Integer> counts) {
+    private static final Pattern LOADER =
+            Pattern.compile("(?m)^0x\\p{XDigit}+ +0x\\p{XDigit}+ +0x\\p{XDigit}+ .* (\\S+)$");
+    private static final Pattern THREAD = Pattern.compile("(?m)^\"(.*)\" #\\d+ ");
+
+    /**
+     * What grows up to a fixed limit whether or not plug-ins change. Up to Java 17, the JVM creates a DelegatingClassLoader for each
+     * method that has been called by reflection more than 15 times; one that refers to a plug-in would hold that bundle's loader, which is
+     * counted. The others are pools that create their threads on demand.
+     */
+    private static final Pattern BOUNDED =
+            Pattern.compile("loader .*DelegatingClassLoader|thread (C. CompilerThread|qtp|rmqtt-events|rmqtt-timer).*");
+
+    static Footprint of(BrokerProcess broker) throws IOException, InterruptedException {
+        jcmd(broker, "GC.run");
+        Map<String, Integer> counts = new TreeMap<>();
+        LOADER.matcher(jcmd(broker, "VM.classloader_stats"))
+                .results()
+                .forEach(row -> counts.merge("loader " + row.group(1), 1, Integer::sum));
+        THREAD.matcher(jcmd(broker, "Thread.print"))
+                .results()
+                .forEach(row -> counts.merge("thread " + row.group(1).replaceAll("\\d+", "N"), 1, Integer::sum));
+        return new Footprint(counts);
+    }
+
+    private static String jcmd(BrokerProcess broker, String command) throws IOException, InterruptedException {
+        String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
+        return Tools.run(broker.directory(), jcmd, Long.toString(broker.pid()), command);
+    }
+
+    /** How many more there are of each kind than before. */
+    Map<String, Integer> growthSince(Footprint before) {
+        Map<String, Integer> growth = new TreeMap<>(counts);
+        growth.replaceAll((kind, count) -> count - before.counts.getOrDefault(kind, 0));
+        growth.values().removeIf(count -> count <= 0);
+        return growth;
+    }
+
+    /** The growth that nothing limits. */
+    Map<String, Integer> leaksSince(Footprint before) {
+        Map<String, Integer> leaks = growthSince(before);
+        leaks.keySet().removeIf(BOUNDED.asMatchPredicate());
+        return leaks;
+    }
+}
