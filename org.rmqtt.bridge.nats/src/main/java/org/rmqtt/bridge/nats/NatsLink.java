@@ -11,6 +11,7 @@ import io.nats.client.impl.SafePort;
 import io.nats.client.support.Status;
 import java.io.IOException;
 import java.util.List;
+import java.util.concurrent.ExecutorService;
 import java.util.stream.Stream;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.bridge.Inlet;
@@ -31,6 +32,9 @@ abstract class NatsLink implements Link, ErrorListener {
     volatile String said = "";
 
     private List<String> discovered = List.of();
+
+    /** The library does not shut them down when it is interrupted while it connects or closes. */
+    private List<ExecutorService> executors = List.of();
 
     NatsLink(Site site) {
         this.site = site;
@@ -86,8 +90,14 @@ abstract class NatsLink implements Link, ErrorListener {
             options.sslContext(site.tls("root_certificates"));
         }
         logIn(settings, options);
+        Options built = options.build();
+        executors = List.of(
+                built.getExecutor(),
+                built.getScheduledExecutor(),
+                built.getConnectExecutor(),
+                built.getCallbackExecutor());
         try {
-            connection = Nats.connect(options.build());
+            connection = Nats.connect(built);
         } catch (IOException e) {
             if (!settings.flag("tls_first")
                     && !said.startsWith("server error")
@@ -152,8 +162,12 @@ abstract class NatsLink implements Link, ErrorListener {
     public void close() throws InterruptedException {
         Connection ending = connection;
         connection = null;
-        if (ending != null) {
-            ending.close();
+        try {
+            if (ending != null) {
+                ending.close();
+            }
+        } finally {
+            executors.forEach(ExecutorService::shutdownNow);
         }
     }
 }
