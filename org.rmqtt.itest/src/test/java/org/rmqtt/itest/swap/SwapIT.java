@@ -88,11 +88,14 @@ class SwapIT {
             cycle(name, plans.get(name), 1);
         }
         Footprint before = baseline(broker);
-        for (int cycle = 0; cycle < CYCLES; cycle++) {
-            String name = names.get(cycle % names.size());
-            cycle(name, plans.get(name), 2 + cycle / names.size());
+        // whole rounds, because a refresh also discards the class loaders of stopped plug-ins
+        int rounds = (CYCLES + names.size() - 1) / names.size();
+        for (int round = 0; round < rounds; round++) {
+            for (String name : names) {
+                cycle(name, plans.get(name), 2 + round);
+            }
         }
-        verify(broker, before, traffic, CYCLES);
+        verify(broker, before, traffic, rounds * names.size());
     }
 
     /** Leaves the plug-in running or stopped, as it was. */
@@ -108,7 +111,8 @@ class SwapIT {
             traffic.awaitProgress("reconfiguring " + name);
         }
         if (plan.bundle() != null) {
-            shell(broker, "update " + plan.bundle());
+            // as File Install does: until a refresh, the bundles that import from it hold on to its old revision
+            shell(broker, "update " + plan.bundle() + "\nrefresh");
             awaitState(name, "ACTIVE");
             traffic.awaitProgress("updating " + name);
         }
