@@ -23,8 +23,8 @@ record Footprint(Map<String, Integer> counts) {
      * method that has been called by reflection more than 15 times; one that refers to a plug-in would hold that bundle's loader, which is
      * counted. The others are pools that create their threads on demand; Ratis has eight timers, which never stop.
      */
-    private static final Pattern BOUNDED =
-            Pattern.compile("loader .*DelegatingClassLoader|thread (C. CompilerThread|qtp|rmqtt-events|rmqtt-timer|timerN).*");
+    private static final Pattern BOUNDED = Pattern.compile(
+            "loader .*DelegatingClassLoader|thread (C. CompilerThread|qtp|rmqtt-events|rmqtt-timer|timerN).*");
 
     static Footprint of(BrokerProcess broker) throws IOException, InterruptedException {
         jcmd(broker, "GC.run");
