@@ -50,6 +50,8 @@
     <module>org.rmqtt.sys.topic</module>
     <module>org.rmqtt.opentelemetry</module>
     <module>org.rmqtt.plugin.template</module>
+    <module>org.rmqtt.testkit</module>
+    <module>org.rmqtt.bom</module>
     <module>org.rmqtt.lib.grpc</module>
     <module>org.rmqtt.lib.ratis</module>
     <module>org.rmqtt.cluster.grpc</module>

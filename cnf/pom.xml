@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>org.rmqtt</groupId>
@@ -11,7 +12,22 @@
   <name>RMQTT build configuration</name>
   <description>Every version in one place, the compiler's rules and the shared plug-in settings.</description>
 
+  <!-- Maven Central requires these four elements in every POM. -->
+  <url>${rmqtt.url}</url>
+  <licenses>
+    <license><name>Apache-2.0</name><url>https://www.apache.org/licenses/LICENSE-2.0</url></license>
+  </licenses>
+  <developers>
+    <developer><id>rmqtt</id><name>The RMQTT project</name></developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${rmqtt.url}.git</connection>
+    <url>${rmqtt.url}</url>
+  </scm>
+
   <properties>
+    <!-- a placeholder until the repository has a public address: see RELEASING.md -->
+    <rmqtt.url>https://example.org/rmqtt</rmqtt.url>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
@@ -120,6 +136,9 @@
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <jacoco.version>0.8.14</jacoco.version>
     <surefire.version>3.5.4</surefire.version>
+    <compiler-plugin.version>3.14.0</compiler-plugin.version>
+    <resources-plugin.version>3.3.1</resources-plugin.version>
+    <jar-plugin.version>3.4.2</jar-plugin.version>
   </properties>
 
   <dependencyManagement>
@@ -173,7 +192,7 @@
       <plugins>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.14.0</version>
+          <version>${compiler-plugin.version}</version>
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
@@ -185,8 +204,8 @@
             </compilerArgs>
           </configuration>
         </plugin>
-        <plugin><artifactId>maven-resources-plugin</artifactId><version>3.3.1</version></plugin>
-        <plugin><artifactId>maven-jar-plugin</artifactId><version>3.4.2</version></plugin>
+        <plugin><artifactId>maven-resources-plugin</artifactId><version>${resources-plugin.version}</version></plugin>
+        <plugin><artifactId>maven-jar-plugin</artifactId><version>${jar-plugin.version}</version></plugin>
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
@@ -194,6 +213,38 @@
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
+        <!-- The next three are for the published artifacts: API, embedded broker, test kit and BOM. -->
+        <plugin>
+          <artifactId>maven-source-plugin</artifactId>
+          <version>3.3.1</version>
+          <executions><execution><id>sources</id><goals><goal>jar-no-fork</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <artifactId>maven-javadoc-plugin</artifactId>
+          <version>3.12.0</version>
+          <configuration>
+            <!-- the compiler checks the comments of the API -->
+            <doclint>none</doclint>
+            <quiet>true</quiet>
+            <use>false</use>
+            <detectOfflineLinks>false</detectOfflineLinks>
+            <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
+          </configuration>
+          <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
+        </plugin>
+        <plugin>
+          <!-- Writes a POM without a parent. List it last, so that it sees the dependencies that shading leaves. -->
+          <groupId>org.codehaus.mojo</groupId>
+          <artifactId>flatten-maven-plugin</artifactId>
+          <version>1.7.3</version>
+          <configuration>
+            <flattenMode>ossrh</flattenMode>
+            <updatePomFile>true</updatePomFile>
+            <outputDirectory>${project.build.directory}</outputDirectory>
+            <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
+          </configuration>
+          <executions><execution><id>flatten</id><phase>package</phase><goals><goal>flatten</goal></goals></execution></executions>
+        </plugin>
         <plugin>
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>

@@ -27,6 +27,8 @@
 
   <build>
     <plugins>
+      <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+      <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
       <!-- or the next build would take the jar with the libraries for its own -->
       <plugin><artifactId>maven-jar-plugin</artifactId><configuration><forceCreation>true</forceCreation></configuration></plugin>
       <plugin>
@@ -68,6 +70,7 @@
           <systemPropertyVariables><rmqtt.root>${project.basedir}/..</rmqtt.root></systemPropertyVariables>
         </configuration>
       </plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>
