@@ -50,6 +50,10 @@
 
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
 
+    <!-- the SDK: built before this module, and no part of the server -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-testkit</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-bom</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+
     <!-- OSGi -->
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.framework</artifactId></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.scr</artifactId><version>${felix.scr.version}</version></dependency>
@@ -185,6 +189,46 @@
                   <zipfileset dir="${project.build.directory}/export/rmqtt" includes="*.jar" prefix="bundles"/>
                   <zipfileset file="${project.build.directory}/index" fullpath="bundles/index"/>
                 </jar>
+              </target>
+            </configuration>
+          </execution>
+          <execution>
+            <!-- what rmqttd new-plugin copies; it looks for sdk/ next to rmqtt.jar -->
+            <id>sdk</id>
+            <phase>package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <property name="sdk" location="${project.build.directory}/sdk"/>
+                <macrodef name="publish">
+                  <attribute name="module"/>
+                  <attribute name="artifact"/>
+                  <sequential>
+                    <copy todir="${sdk}/repository/org/rmqtt/@{artifact}/${project.version}">
+                      <fileset dir="${project.basedir}/../@{module}/target" includes="@{artifact}-${project.version}*"/>
+                    </copy>
+                  </sequential>
+                </macrodef>
+                <delete dir="${sdk}" defaultexcludes="false"/>
+                <publish module="org.rmqtt.api" artifact="org.rmqtt.api"/>
+                <publish module="org.rmqtt.embedded" artifact="rmqtt-embedded"/>
+                <publish module="org.rmqtt.testkit" artifact="rmqtt-testkit"/>
+                <publish module="org.rmqtt.bom" artifact="rmqtt-bom"/>
+                <checksum algorithm="MD5" fileext=".md5"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
+                <checksum algorithm="SHA-1" fileext=".sha1"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
+                <copy todir="${sdk}/project" encoding="UTF-8">
+                  <fileset dir="${project.basedir}/plugin-project" defaultexcludes="false"/>
+                  <filterset>
+                    <filter token="rmqtt.version" value="${project.version}"/>
+                    <filter token="bnd.version" value="${bnd.version}"/>
+                    <filter token="junit.version" value="${junit.version}"/>
+                    <filter token="slf4j.version" value="${slf4j.version}"/>
+                    <filter token="surefire.version" value="${surefire.version}"/>
+                    <filter token="compiler-plugin.version" value="${compiler-plugin.version}"/>
+                    <filter token="resources-plugin.version" value="${resources-plugin.version}"/>
+                    <filter token="jar-plugin.version" value="${jar-plugin.version}"/>
+                  </filterset>
+                </copy>
               </target>
             </configuration>
           </execution>

@@ -96,6 +96,7 @@ record CommandLineOptions(
                         result.matchedPositionalValue(0, null),
                         result.matchedPositionalValue(1, null),
                         result.hasMatchedOption("--delete"));
+            case "new-plugin" -> NewPluginRequest.of(result);
             case "recover" -> new ClusterRequest(name, "");
             case "store" ->
                 throw new ParameterException(
@@ -161,6 +162,7 @@ record CommandLineOptions(
         addStart(check);
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
+        spec.addSubcommand("new-plugin", NewPluginRequest.spec());
         spec.addSubcommand("passwd", PasswdRequest.spec());
         spec.addSubcommand("shell", shell());
         spec.addSubcommand("store", StoreCommands.spec());

@@ -27,7 +27,9 @@ public final class Main {
         }
         try {
             if (options.request() != null) {
-                Path data = NodeDirectories.of(options).dataDir();
+                Path data = options.request().needsNode()
+                        ? NodeDirectories.of(options).dataDir()
+                        : null;
                 System.exit(options.request().send(data, System.out, System.err));
             }
             run(options);
