@@ -66,6 +66,9 @@
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>
+            <rmqtt.maven.home>${maven.home}</rmqtt.maven.home>
+            <rmqtt.maven.version>${maven.version}</rmqtt.maven.version>
+            <rmqtt.maven.repository>${settings.localRepository}</rmqtt.maven.repository>
             <rmqtt.cycles>${rmqtt.cycles}</rmqtt.cycles>
             <rmqtt.seeds>${rmqtt.seeds}</rmqtt.seeds>
             <rmqtt.cluster.cycles>${rmqtt.cluster.cycles}</rmqtt.cluster.cycles>
