@@ -128,4 +128,21 @@ public sealed interface BrokerEvent {
     /** A message was dropped for one client; the client is that of its last connection here, or null. */
     record MessageDropped(String clientId, ClientInfo client, Message message, DropReason reason, long timeMillis)
             implements OfMessage {}
+
+    /** A client sent PINGREQ; RMQTT's {@code client_keepalive}. A Keep Alive timeout is a {@link ClientDisconnected}. */
+    record ClientKeepAlive(ClientInfo client, long timeMillis) implements OfClient {}
+
+    /**
+     * A queued message was found expired, when it was next in line; a {@link MessageDropped} reports it too. The client is that
+     * of its last connection here, or null.
+     */
+    record MessageExpired(String clientId, ClientInfo client, Message message, long timeMillis) implements OfMessage {}
+
+    /**
+     * A client with a persistent session went offline without acknowledging a message, which is retransmitted when the client
+     * resumes. There is one event for each such message, in the order of sending, after {@link ClientDisconnected}.
+     */
+    record OfflineInflightMessage(
+            ClientInfo client, Message message, QoS qos, boolean retain, int packetId, long timeMillis)
+            implements OfClient, OfMessage {}
 }

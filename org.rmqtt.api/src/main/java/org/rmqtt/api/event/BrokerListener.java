@@ -15,7 +15,10 @@ public interface BrokerListener {
      */
     String TYPES = "rmqtt.event.types";
 
-    /** In {@link #TYPES}: every type of event. */
+    /**
+     * In {@link #TYPES}: every type of event except {@code ClientKeepAlive}, {@code MessageExpired} and {@code
+     * OfflineInflightMessage}. A listener receives these three only if it names them.
+     */
     String ALL = "*";
 
     /** The service property with the length of the queue in events, an Integer of at least 1; 10,000 if it is missing. */

@@ -80,6 +80,8 @@ public final class EventFields {
                     .put("access", e.action().name().toLowerCase(Locale.ROOT))
                     .put("topic", e.topic())
                     .put("reason", e.reason());
+        } else if (event instanceof BrokerEvent.ClientKeepAlive e) {
+            return client(nodeId, e.client());
         }
         return addMessage(nodeId, event);
     }
@@ -105,6 +107,14 @@ public final class EventFields {
             return client(nodeId, e.clientId(), e.client())
                     .message(e.message(), e.message().qos(), e.message().retain(), 0)
                     .put("reason", e.reason().text())
+                    .times(e.message(), e.timeMillis());
+        } else if (event instanceof BrokerEvent.MessageExpired e) {
+            return client(nodeId, e.clientId(), e.client())
+                    .message(e.message(), e.message().qos(), e.message().retain(), 0)
+                    .times(e.message(), e.timeMillis());
+        } else if (event instanceof BrokerEvent.OfflineInflightMessage e) {
+            return client(nodeId, e.client())
+                    .message(e.message(), e.qos(), e.retain(), e.packetId())
                     .times(e.message(), e.timeMillis());
         }
         throw new IllegalArgumentException("no fields for " + event.getClass().getSimpleName());

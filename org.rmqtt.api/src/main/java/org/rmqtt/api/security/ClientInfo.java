@@ -37,6 +37,17 @@ public record ClientInfo(
                 : new ClientInfo(clientId, username, version, allow.superuser(), connection, allow.grant(), password);
     }
 
+    /** The same client with limits that replace those of its listener. */
+    public ClientInfo withLimits(ClientLimits limits) {
+        ConnectionPolicy policy = limits.applyTo(connection.policy());
+        if (policy == connection.policy()) {
+            return this;
+        }
+        ConnectionInfo limited = new ConnectionInfo(
+                connection.listener(), connection.remote(), connection.local(), connection.certificate(), policy);
+        return new ClientInfo(clientId, username, version, superuser, limited, grant, password);
+    }
+
     /** The address of the client, without its port. */
     public InetAddress address() {
         return connection.remote().getAddress();

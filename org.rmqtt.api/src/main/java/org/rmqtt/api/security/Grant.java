@@ -2,6 +2,7 @@ package org.rmqtt.api.security;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /**
  * What an authenticator says of a client that it lets in. The broker holds to it also when the plug-in has gone.
@@ -10,9 +11,14 @@ import java.util.Map;
  * @param endMillis when the broker ends the connection, in milliseconds since the epoch; or {@link #NEVER}
  * @param rules looked at before any authoriser is asked
  * @param lists attributes with several values, such as roles
+ * @param limits replace those of the listener; they are read once, at CONNECT
  */
 public record Grant(
-        Map<String, String> attributes, long endMillis, List<TopicRule> rules, Map<String, List<String>> lists) {
+        Map<String, String> attributes,
+        long endMillis,
+        List<TopicRule> rules,
+        Map<String, List<String>> lists,
+        ClientLimits limits) {
     /** The connection has no end. */
     public static final long NEVER = Long.MAX_VALUE;
 
@@ -24,6 +30,13 @@ public record Grant(
         attributes = Map.copyOf(attributes);
         rules = List.copyOf(rules);
         lists = Map.copyOf(lists);
+        Objects.requireNonNull(limits, "limits");
+    }
+
+    /** A grant without limits. */
+    public Grant(
+            Map<String, String> attributes, long endMillis, List<TopicRule> rules, Map<String, List<String>> lists) {
+        this(attributes, endMillis, rules, lists, ClientLimits.NONE);
     }
 
     /** A grant without lists. */

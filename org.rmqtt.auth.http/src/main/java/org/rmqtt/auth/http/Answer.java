@@ -93,7 +93,8 @@ record Answer(Result result, boolean superuser, long holdsMillis, Map<?, ?> memb
                         Grants.attributes(attributes),
                         config.disconnect__if__expiry() ? end : Grant.NEVER,
                         Grants.rules(members.get("acl"), client, config.disconnect__if__pub__rejected()),
-                        Grants.lists(attributes)));
+                        Grants.lists(attributes),
+                        Grants.limits(members)));
     }
 
     /** What it means for a PUBLISH or a subscription. */

@@ -55,7 +55,8 @@ final class ClaimRules {
                 Grants.attributes(claims),
                 config.disconnect__if__expiry() ? end : Grant.NEVER,
                 Grants.rules(claims.get("acl"), client, config.disconnect__if__pub__rejected()),
-                Grants.lists(claims));
+                Grants.lists(claims),
+                Grants.limits(claims));
         expected.forEach((name, values) -> {
             if (values.stream()
                     .map(value -> value.fill(placeholder -> Template.valueOf(placeholder, client)))

@@ -110,6 +110,7 @@ public final class Broker implements AutoCloseable {
         memory.notices().countIn(counters);
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
         nodeDelivery = new NodeDelivery(env, loops, routing, memory);
+        nodeDelivery.setOverride(new PluginStrategies(hooks));
         delayed = new DelayedMessages(env, loops.get(0), this::publishDelayed, memory, passage);
         LogSwitch log =
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());

@@ -264,6 +264,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             acknowledged(session.outbound().inflightMessages().onPubComp(comp), "PUBCOMP");
         } else if (packet instanceof PingReq) {
             connection.send(PingResp.INSTANCE);
+            context.clientEvents().keepAlive(client);
         } else if (packet instanceof Subscribe subscribe) {
             subscribes.onSubscribe(subscribe);
         } else if (packet instanceof Unsubscribe unsubscribe) {
@@ -426,6 +427,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         Session left = session;
         gone(reason, detail);
         left.detach(detail);
+        if (expirySeconds > 0) {
+            context.clientEvents().offline(left);
+        }
         left.setLeaving(new Session.Leaving(expirySeconds, willIsOwed));
         context.services()
                 .log()

@@ -18,6 +18,7 @@ import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.core.log.ReplyHandler;
@@ -171,6 +172,9 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
+        if (!applyLimits()) {
+            return;
+        }
         Authorization.Request request = connect.will() == null ? null : prepareWill(connect.will());
         client.letIn(info, login, request);
         Permission permission =
@@ -178,6 +182,24 @@ final class ConnectFlow {
         if (permission != null) {
             willAuthorized(permission);
         }
+    }
+
+    /** Replaces the listener's limits by the client's own; false if the client has been refused. */
+    private boolean applyLimits() {
+        ClientLimits limits = connection.info().isInner()
+                ? ClientLimits.NONE
+                : services().hooks().limitsOf(info);
+        if (limits == null) {
+            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "a plug-in failed to set the client's limits"));
+            return false;
+        }
+        ClientInfo limited = info.withLimits(limits.orElse(info.grant().limits()));
+        if (limited != info) {
+            info = limited;
+            check = new ConnectCheck(
+                    connect, info.connection().policy(), contexts.limits().maxWillBytes());
+        }
+        return true;
     }
 
     /** Sets the will as it is stored, and returns the request for the topic that it will be published to. */

@@ -15,6 +15,7 @@ public final class NodeDelivery implements SharedPicker {
     private final NodeJournal journal;
     private final Backlog backlog;
     private volatile SharedPicker picker;
+    private volatile SharedPicker override = (message, group) -> null;
 
     /** One router for each loop, and a budget for the messages that it holds. */
     public NodeDelivery(Environment env, List<SessionLoop> loops, Routing routing, MemoryBudget budget) {
@@ -52,8 +53,14 @@ public final class NodeDelivery implements SharedPicker {
         picker = newPicker;
     }
 
+    /** Sets who is asked before that picker, and returns null to leave the choice to it; any thread. */
+    public void setOverride(SharedPicker first) {
+        override = first;
+    }
+
     @Override
     public SharedGroup.Member pick(Message message, SharedGroup group) {
-        return picker.pick(message, group);
+        SharedGroup.Member member = override.pick(message, group);
+        return member == null ? picker.pick(message, group) : member;
     }
 }

@@ -20,7 +20,10 @@ public enum EventType {
     MESSAGE_DELIVERED,
     MESSAGE_ACKED,
     MESSAGE_QUEUED,
-    MESSAGE_DROPPED;
+    MESSAGE_DROPPED,
+    CLIENT_KEEP_ALIVE,
+    MESSAGE_EXPIRED,
+    OFFLINE_INFLIGHT_MESSAGE;
 
     long bit() {
         return 1L << ordinal();
@@ -28,6 +31,11 @@ public enum EventType {
 
     private boolean isOfMessage() {
         return this == ACCESS_DENIED || name().startsWith("MESSAGE_");
+    }
+
+    /** Listeners that were compiled before these types existed must not receive them. */
+    private boolean isOptIn() {
+        return compareTo(CLIENT_KEEP_ALIVE) >= 0;
     }
 
     /** The simple name of the event's class. */
@@ -39,11 +47,16 @@ public enum EventType {
         return name.toString();
     }
 
+    /** All types. */
+    static long all() {
+        return (1L << values().length) - 1;
+    }
+
     /** All types but those that may come with every message. */
     static long exceptMessages() {
         long bits = 0;
         for (EventType type : values()) {
-            bits |= type.isOfMessage() ? 0 : type.bit();
+            bits |= type.isOfMessage() || type.isOptIn() ? 0 : type.bit();
         }
         return bits;
     }
@@ -58,8 +71,8 @@ public enum EventType {
         for (String wanted : simpleNames) {
             long bit = 0;
             for (EventType type : values()) {
-                boolean meant =
-                        wanted.equals(BrokerListener.ALL) || type.simpleName().equals(wanted);
+                boolean meant = wanted.equals(BrokerListener.ALL) && !type.isOptIn()
+                        || type.simpleName().equals(wanted);
                 bit |= meant ? type.bit() : 0;
             }
             if (bit == 0) {

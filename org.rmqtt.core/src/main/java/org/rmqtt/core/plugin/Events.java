@@ -91,11 +91,6 @@ public final class Events implements AutoCloseable {
 
     /** Tells a listener of all events, where there is no framework. */
     public void append(BrokerListener listener) {
-        add(
-                listener,
-                listener.getClass().getName(),
-                listener,
-                EventType.parse(new String[] {BrokerListener.ALL}),
-                QUEUE_MAX_EVENTS_DEFAULT);
+        add(listener, listener.getClass().getName(), listener, EventType.all(), QUEUE_MAX_EVENTS_DEFAULT);
     }
 }

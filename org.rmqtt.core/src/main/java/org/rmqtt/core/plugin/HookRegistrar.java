@@ -15,8 +15,11 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
@@ -159,5 +162,45 @@ public final class HookRegistrar {
 
     void removeAutoSubscriber(ServiceReference<AutoSubscriber> reference) {
         hooks.autoSubscribers().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference, DeliveryInterceptor service) {
+        hooks.deliveryInterceptors().add(reference, service);
+    }
+
+    void updatedDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference) {
+        hooks.deliveryInterceptors().changed();
+    }
+
+    void removeDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference, DeliveryInterceptor service) {
+        remove(hooks.deliveryInterceptors(), reference, over -> service);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addClientLimiter(ServiceReference<ClientLimiter> reference, ClientLimiter service) {
+        hooks.limiters().add(reference, service);
+    }
+
+    void updatedClientLimiter(ServiceReference<ClientLimiter> reference) {
+        hooks.limiters().changed();
+    }
+
+    void removeClientLimiter(ServiceReference<ClientLimiter> reference, ClientLimiter service) {
+        remove(hooks.limiters(), reference, over -> service);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addSharedSubscriptionStrategy(
+            ServiceReference<SharedSubscriptionStrategy> reference, SharedSubscriptionStrategy service) {
+        hooks.sharedStrategies().add(reference, service);
+    }
+
+    void updatedSharedSubscriptionStrategy(ServiceReference<SharedSubscriptionStrategy> reference) {
+        hooks.sharedStrategies().changed();
+    }
+
+    void removeSharedSubscriptionStrategy(ServiceReference<SharedSubscriptionStrategy> reference) {
+        hooks.sharedStrategies().remove(reference);
     }
 }

@@ -1,17 +1,22 @@
 package org.rmqtt.core.plugin;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.core.env.Environment;
@@ -34,6 +39,9 @@ public final class Hooks {
     private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
     private final Ranked<Addressing> addressings = new Ranked<>();
     private final Ranked<AutoSubscriber> autoSubscribers = new Ranked<>();
+    private final Ranked<DeliveryInterceptor> deliveryInterceptors = new Ranked<>();
+    private final Ranked<ClientLimiter> limiters = new Ranked<>();
+    private final Ranked<SharedSubscriptionStrategy> sharedStrategies = new Ranked<>();
     private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
@@ -74,6 +82,8 @@ public final class Hooks {
         if (gatekeepers.dismiss(bundle) | authenticators.dismiss(bundle) | authorizers.dismiss(bundle)) {
             accessChanged();
         }
+        deliveryInterceptors.dismiss(bundle);
+        limiters.dismiss(bundle);
     }
 
     /** The publish interceptors. */
@@ -94,6 +104,20 @@ public final class Hooks {
     /** Those who subscribe clients when they connect. */
     public Ranked<AutoSubscriber> autoSubscribers() {
         return autoSubscribers;
+    }
+
+    /** The delivery interceptors. */
+    public Ranked<DeliveryInterceptor> deliveryInterceptors() {
+        return deliveryInterceptors;
+    }
+
+    Ranked<ClientLimiter> limiters() {
+        return limiters;
+    }
+
+    /** The strategies for shared subscriptions. */
+    public Ranked<SharedSubscriptionStrategy> sharedStrategies() {
+        return sharedStrategies;
     }
 
     /** What a plug-in answers; something else if it throws or has no answer. */
@@ -137,6 +161,40 @@ public final class Hooks {
         return current;
     }
 
+    /** A message as the delivery interceptors leave it; null if one withholds it or fails. */
+    public Message interceptDelivery(ClientInfo receiver, Message message) {
+        Message current = message;
+        for (Ranked.Named<DeliveryInterceptor> each : deliveryInterceptors.all()) {
+            try {
+                Message next = each.service().onDeliver(receiver, current).orElse(null);
+                if (next == null) {
+                    return null;
+                }
+                if (!next.topic().equals(current.topic()) && !Topics.isValidName(next.topic())) {
+                    throw new IllegalArgumentException("the replacement message has an invalid topic name");
+                }
+                current = next;
+            } catch (RuntimeException | LinkageError e) {
+                failed(each.name(), e);
+                return null;
+            }
+        }
+        return current;
+    }
+
+    /** The limits that the limiters set for a client; null if one of them fails. */
+    public ClientLimits limitsOf(ClientInfo client) {
+        ClientLimits all = ClientLimits.NONE;
+        for (Ranked.Named<ClientLimiter> each : limiters.all()) {
+            ClientLimits own = ask(each, limiter -> Objects.requireNonNull(limiter.limits(client)), null);
+            if (own == null) {
+                return null;
+            }
+            all = all.orElse(own);
+        }
+        return all;
+    }
+
     /** The receiver that a topic names; null for an ordinary topic. */
     public Addressing.Address addressOf(String topic) {
         for (Ranked.Named<Addressing> each : addressings.all()) {
@@ -164,7 +222,10 @@ public final class Hooks {
                 | append(plugin, PublishInterceptor.class, publishInterceptors)
                 | append(plugin, FilterInterceptor.class, filterInterceptors)
                 | append(plugin, Addressing.class, addressings)
-                | append(plugin, AutoSubscriber.class, autoSubscribers);
+                | append(plugin, AutoSubscriber.class, autoSubscribers)
+                | append(plugin, DeliveryInterceptor.class, deliveryInterceptors)
+                | append(plugin, ClientLimiter.class, limiters)
+                | append(plugin, SharedSubscriptionStrategy.class, sharedStrategies);
     }
 
     private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.core.state.ClientRecord;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
@@ -30,12 +31,9 @@ public final class SharedGroup {
      * @param options the options
      */
     public record Member(
-            ClientRecord client,
-            long nodeId,
-            LocalSubscription local,
-            TopicFilter filter,
-            SubscriptionOptions options) {
-        /** The client identifier. */
+            ClientRecord client, long nodeId, LocalSubscription local, TopicFilter filter, SubscriptionOptions options)
+            implements SharedSubscriptionStrategy.Member {
+        @Override
         public String clientId() {
             return client.clientId();
         }
@@ -45,7 +43,7 @@ public final class SharedGroup {
             return client.inbox() != null;
         }
 
-        /** Whether it has a connection, as far as this node knows. */
+        @Override
         public boolean isOnline() {
             return local == null ? client.isOnline() : local.client().isOnline();
         }

@@ -105,6 +105,36 @@ public final class ClientEvents {
         }
     }
 
+    /** A client has sent PINGREQ. */
+    public void keepAlive(ClientInfo client) {
+        if (wants(EventType.CLIENT_KEEP_ALIVE)) {
+            emit(
+                    EventType.CLIENT_KEEP_ALIVE,
+                    new BrokerEvent.ClientKeepAlive(client, services.env().currentTimeMillis()));
+        }
+    }
+
+    /** A persistent session has lost its connection: reports the messages that its client has not acknowledged. */
+    public void offline(Session session) {
+        if (!wants(EventType.OFFLINE_INFLIGHT_MESSAGE)) {
+            return;
+        }
+        long now = services.env().currentTimeMillis();
+        for (Inflight sent : session.outbound().inflightMessages().window().inOrder()) {
+            if (sent.state == InflightState.SENT) {
+                emit(
+                        EventType.OFFLINE_INFLIGHT_MESSAGE,
+                        new BrokerEvent.OfflineInflightMessage(
+                                session.client(),
+                                DirectTopics.shown(sent.message),
+                                sent.qos,
+                                sent.retain,
+                                sent.packetId,
+                                now));
+            }
+        }
+    }
+
     void terminated(Session session, String why) {
         counters.add(Counter.SESSION_TERMINATED);
         if (wants(EventType.SESSION_TERMINATED)) {
@@ -247,6 +277,15 @@ public final class ClientEvents {
     public void dropped(Session session, Message message, DropReason reason) {
         droppedUnread(session, reason, 1);
         emitDropped(session, message, reason);
+        if (reason == DropReason.EXPIRED && wants(EventType.MESSAGE_EXPIRED)) {
+            emit(
+                    EventType.MESSAGE_EXPIRED,
+                    new BrokerEvent.MessageExpired(
+                            session.clientId(),
+                            session.client(),
+                            DirectTopics.shown(message),
+                            services.env().currentTimeMillis()));
+        }
     }
 
     /** The same for messages that are not in memory: nobody is told which. */

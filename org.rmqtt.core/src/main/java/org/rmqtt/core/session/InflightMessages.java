@@ -5,6 +5,7 @@ import java.util.List;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.PubAck;
@@ -144,7 +145,8 @@ public final class InflightMessages {
 
     private void resend(Inflight inflight) {
         boolean isWithheld = outbound.isWithheld(inflight.message);
-        if (!isWithheld && repeat(inflight)) {
+        Message shown = isWithheld ? null : outbound.shown(inflight.message);
+        if (repeat(inflight, shown)) {
             inflight.sentNanos = session().context().env().nanoTime();
             charge(inflight);
             return;
@@ -154,7 +156,7 @@ public final class InflightMessages {
             SharedCopies.withheld(session(), inflight.message, inflight.qos, inflight.share);
         } else {
             SharedCopies.settled(session(), inflight.share);
-            events().dropped(session(), inflight.message, isWithheld ? DropReason.REFUSED : DropReason.TOO_LARGE);
+            events().dropped(session(), inflight.message, shown == null ? DropReason.REFUSED : DropReason.TOO_LARGE);
         }
     }
 
@@ -173,21 +175,23 @@ public final class InflightMessages {
             if (inflight.state == InflightState.RELEASED) {
                 sendPubRel(inflight);
             } else {
-                repeat(inflight);
+                repeat(inflight, outbound.shown(inflight.message));
             }
         }
     }
 
-    private boolean repeat(Inflight inflight) {
-        return outbound.connection()
-                .publish(
-                        outbound.shown(inflight.message),
-                        null,
-                        inflight.qos,
-                        inflight.retain,
-                        true,
-                        inflight.packetId,
-                        inflight.subscriptionIds);
+    /** False if the message is too large for the client, or withheld, which null stands for. */
+    private boolean repeat(Inflight inflight, Message shown) {
+        return shown != null
+                && outbound.connection()
+                        .publish(
+                                shown,
+                                null,
+                                inflight.qos,
+                                inflight.retain,
+                                true,
+                                inflight.packetId,
+                                inflight.subscriptionIds);
     }
 
     // ---- acknowledgements; false if the message with that identifier awaits another packet type

@@ -17,6 +17,7 @@ import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
@@ -217,12 +218,16 @@ public final class Outbound {
                 || tokens.take(session.loop(), session.context().env().nanoTime(), this::drain);
     }
 
-    /** A message with the topic and the remaining lifetime that the client is to see. */
+    /** A message as the client is to see it, with its remaining lifetime; null if an interceptor withholds it. */
     Message shown(Message message) {
         Message seen = feed == null ? session.shown(message) : message;
-        return feed != null || seen.properties().hasExpiry()
-                ? MessageTime.toMachine(seen, session.context().env())
-                : seen;
+        if (feed != null || seen.properties().hasExpiry()) {
+            seen = MessageTime.toMachine(seen, session.context().env());
+        }
+        Hooks hooks = session.context().services().hooks();
+        return hooks.deliveryInterceptors().isEmpty() || feed != null
+                ? seen
+                : hooks.interceptDelivery(session.client(), seen);
     }
 
     /** Sends a message; false if it is too large for the client, or withheld. */
@@ -243,9 +248,10 @@ public final class Outbound {
         }
         int packetId = qos == QoS.AT_MOST_ONCE ? 0 : kept == null ? inflight.nextPacketId() : kept.packetId();
         Message shown = shown(message);
-        if (!connection.publish(
-                shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
-            clientEvents().dropped(session, message, DropReason.TOO_LARGE);
+        if (shown == null
+                || !connection.publish(
+                        shown, shown == message ? frames : null, qos, retain, false, packetId, subscriptionIds)) {
+            clientEvents().dropped(session, message, shown == null ? DropReason.REFUSED : DropReason.TOO_LARGE);
             SharedCopies.settled(session, share);
             settle(kept);
             return false;

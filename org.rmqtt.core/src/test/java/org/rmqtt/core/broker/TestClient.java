@@ -29,6 +29,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PingReq;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
@@ -149,6 +150,10 @@ final class TestClient {
         current.give(new Subscribe(
                 65_000, List.of(new Subscribe.Entry(filter, SubscriptionOptions.of(qos))), PropertySet.NONE));
         return current.subscribed;
+    }
+
+    synchronized void ping() {
+        line.give(PingReq.INSTANCE);
     }
 
     /** Publishes a message unless too many are under way. */

@@ -12,6 +12,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
 
@@ -67,6 +68,19 @@ public final class Grants {
                 members(nested, prefix + name + ".", depth + 1, visitor);
             }
         });
+    }
+
+    /** The limits in the member {@code mqtt_limits}; an {@link IllegalArgumentException} if they are invalid. */
+    public static ClientLimits limits(Map<?, ?> object) {
+        Object member = object.get("mqtt_limits");
+        if (member != null && !(member instanceof Map)) {
+            throw new IllegalArgumentException("mqtt_limits is not an object");
+        }
+        try {
+            return member instanceof Map<?, ?> keys ? ClientLimits.parse(keys) : ClientLimits.NONE;
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("mqtt_limits: " + e.getMessage(), e);
+        }
     }
 
     /** The milliseconds of a member that has seconds since 1970; an {@link IllegalArgumentException} if it is no number. */

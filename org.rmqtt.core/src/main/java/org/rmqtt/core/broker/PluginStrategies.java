@@ -1,0 +1,34 @@
+package org.rmqtt.core.broker;
+
+import java.util.Arrays;
+import java.util.Collections;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
+import org.rmqtt.core.delivery.SharedPicker;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.plugin.Ranked;
+import org.rmqtt.core.routing.SharedGroup;
+
+/** Asks the shared subscription strategies of plug-ins, and picks nobody if all abstain. Any thread. */
+record PluginStrategies(Hooks hooks) implements SharedPicker {
+    @Override
+    public SharedGroup.Member pick(Message message, SharedGroup group) {
+        SharedGroup.Member[] members = group.members();
+        if (members.length == 0) {
+            return null;
+        }
+        for (Ranked.Named<SharedSubscriptionStrategy> each :
+                hooks.sharedStrategies().all()) {
+            try {
+                int index = each.service()
+                        .select(message, members[0].filter(), Collections.unmodifiableList(Arrays.asList(members)));
+                if (index != SharedSubscriptionStrategy.ABSTAIN) {
+                    return members[index];
+                }
+            } catch (RuntimeException | LinkageError e) {
+                hooks.failed(each.name(), e);
+            }
+        }
+        return null;
+    }
+}
