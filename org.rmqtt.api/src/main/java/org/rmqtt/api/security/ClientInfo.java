@@ -37,6 +37,11 @@ public record ClientInfo(
                 : new ClientInfo(clientId, username, version, allow.superuser(), connection, allow.grant(), password);
     }
 
+    /** The same client under another client id. */
+    public ClientInfo withClientId(String newClientId) {
+        return new ClientInfo(newClientId, username, version, superuser, connection, grant, password);
+    }
+
     /** The same client with limits that replace those of its listener. */
     public ClientInfo withLimits(ClientLimits limits) {
         ConnectionPolicy policy = limits.applyTo(connection.policy());

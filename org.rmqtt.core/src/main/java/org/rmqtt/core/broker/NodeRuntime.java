@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -30,6 +31,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.OperatorSubscriptions;
 import org.rmqtt.core.cluster.GivingUp;
@@ -283,7 +285,12 @@ final class NodeRuntime implements BrokerRuntime {
     public CompletionStage<Destination> destination(ClientInfo client, String topic) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    String rewritten = broker.hooks().topicOf(client, topic);
+                    Tenant tenant = client == null ? null : Tenant.of(client.clientId());
+                    String rewritten =
+                            broker.hooks().topicOf(tenant == null ? client : Tenant.localView(client), topic);
+                    if (tenant != null) {
+                        rewritten = Objects.requireNonNullElse(tenant.mount(rewritten), rewritten);
+                    }
                     String routed = broker.hooks().addressed(empty(rewritten)).topic();
                     return new Destination(rewritten, DirectTopics.is(routed) ? DirectTopics.client(routed) : null);
                 },

@@ -1,8 +1,12 @@
 package org.rmqtt.core.client;
 
+import java.util.Objects;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 
@@ -15,6 +19,7 @@ final class AccessReview {
     private final Authorization.Request will;
     private String letInBy;
     private int usersVersion;
+    private int tenantsVersion;
 
     /** The {@linkplain Authorization#stamp stamp} at which will and subscriptions were allowed; 0 if they are to be looked at. */
     private int checkedAt;
@@ -24,8 +29,13 @@ final class AccessReview {
     private boolean isWillDenied;
 
     /** For a client that has just been let in; the will may be null. */
-    AccessReview(ClientConnection client, AuthenticationChain.Outcome login, Authorization.Request will) {
+    AccessReview(
+            ClientConnection client,
+            AuthenticationChain.Outcome login,
+            Authorization.Request will,
+            int tenantsVersion) {
         this.client = client;
+        this.tenantsVersion = tenantsVersion;
         this.will = will;
         letInBy = login.by();
         usersVersion = login.version();
@@ -62,8 +72,9 @@ final class AccessReview {
     /** Does nothing if nothing has changed. */
     void look() {
         Hooks hooks = client.context().services().hooks();
-        if (client.isOpen() && usersVersion != hooks.authenticators().version()) {
-            AuthenticationChain.Outcome now = new AuthenticationChain(hooks, client.client()).review(letInBy);
+        boolean haveUsersChanged = usersVersion != hooks.authenticators().version();
+        if (client.isOpen() && haveUsersChanged) {
+            AuthenticationChain.Outcome now = new AuthenticationChain(hooks, asItConnected()).review(letInBy);
             letInBy = now.by();
             usersVersion = now.version();
             if (now.decision() instanceof AuthDecision.Deny deny) {
@@ -71,6 +82,11 @@ final class AccessReview {
             } else {
                 client.becomes(client.client().with((AuthDecision.Allow) now.decision()));
             }
+        }
+        if (client.isOpen()
+                && (haveUsersChanged
+                        || tenantsVersion != hooks.tenantResolvers().version())) {
+            reviewTenant(hooks);
         }
         if (client.isOpen()
                 && !isChecking
@@ -84,6 +100,29 @@ final class AccessReview {
             if (permission != null) {
                 willChecked(permission);
             }
+        }
+    }
+
+    /** The client with the client id of its CONNECT. */
+    private ClientInfo asItConnected() {
+        ClientInfo info = client.client();
+        Tenant tenant = client.session().tenant();
+        return tenant == null ? info : info.withClientId(tenant.localClientId(info.clientId()));
+    }
+
+    private void reviewTenant(Hooks hooks) {
+        tenantsVersion = hooks.tenantResolvers().version();
+        TenantDecision decision = hooks.tenantOf(asItConnected(), letInBy != null);
+        TenantDecision.Member member = decision instanceof TenantDecision.Member now ? now : null;
+        if (decision instanceof TenantDecision.Refuse refusal) {
+            if (refusal.reason() != ReasonCode.SERVER_UNAVAILABLE) {
+                client.expel(ReasonCode.NOT_AUTHORIZED, refusal.reasonString());
+            }
+        } else if (Objects.equals(
+                member == null ? null : member.tenant(), client.session().tenant())) {
+            client.setMembership(member);
+        } else {
+            client.expel(ReasonCode.ADMINISTRATIVE_ACTION, "its tenant has changed");
         }
     }
 

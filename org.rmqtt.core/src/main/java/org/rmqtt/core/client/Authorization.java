@@ -12,6 +12,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
 
@@ -23,6 +24,9 @@ final class Authorization {
     private final KeptVerdicts.Room room;
     private SessionLoop loop;
     private ClientInfo client;
+    /** Null without one. The client above and all requests have its local names. */
+    private Tenant tenant;
+
     private KeptVerdicts kept;
     private int version;
     private int stamp;
@@ -46,6 +50,11 @@ final class Authorization {
         reset(client);
     }
 
+    /** The client as the hooks that decide see it. */
+    ClientInfo client() {
+        return client;
+    }
+
     /** The connection has moved; nothing was being asked. */
     void moved(SessionLoop newLoop) {
         loop = newLoop;
@@ -53,7 +62,10 @@ final class Authorization {
 
     /** Forgets what was said: the rules have changed, or what the client is. */
     void reset(ClientInfo now) {
-        client = now;
+        if (now != client) {
+            tenant = Tenant.of(now.clientId());
+            client = Tenant.localView(now);
+        }
         version = hooksVersion();
         stamp++;
         publishesFreely = stance(hooks, client, Authorizer.Action.PUBLISH) == Authorizer.Stance.ALLOWS;
@@ -95,7 +107,19 @@ final class Authorization {
             Predicate<String> one = readable(hooks, each, client);
             all = one == null ? all : all == null ? one : all.and(one);
         }
-        return all;
+        return all == null || tenant == null ? all : onMountedTopics(tenant, all);
+    }
+
+    private static Predicate<String> onMountedTopics(Tenant tenant, Predicate<String> test) {
+        return mounted -> {
+            String local = tenant.local(mounted);
+            return local != null && test.test(local);
+        };
+    }
+
+    /** A filter of the routing table as authorisers see it. */
+    String local(String filter) {
+        return tenant == null ? filter : Objects.requireNonNullElse(tenant.local(filter), filter);
     }
 
     private static Predicate<String> readable(Hooks hooks, Ranked.Named<Authorizer> authorizer, ClientInfo client) {

@@ -24,6 +24,7 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -84,6 +85,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     // set when it has been let in
     private Authorization authorization;
     private AccessReview review;
+
+    /** Null without a tenant. */
+    private TenantDecision.Member membership;
 
     // set when CONNECTED
     private Session session;
@@ -162,9 +166,31 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     /** The authenticators have let the client in; the will may be null. */
-    void letIn(ClientInfo info, AuthenticationChain.Outcome login, Authorization.Request will) {
+    void letIn(ClientInfo info, AuthenticationChain.Outcome login, Authorization.Request will, int tenantsVersion) {
         authorization = nodeAccess().authorization(connection.loop(), info);
-        review = new AccessReview(this, login, will);
+        review = new AccessReview(this, login, will, tenantsVersion);
+    }
+
+    /** Null without a tenant. */
+    TenantDecision.Member membership() {
+        return membership;
+    }
+
+    /** Sets the tenant, which never changes, with its current quota. */
+    void setMembership(TenantDecision.Member member) {
+        membership = member;
+    }
+
+    /** Counts a PUBLISH towards the rate of the tenant. */
+    private void chargeTenant() {
+        int rate = membership.quota().maxPublishesPerSecond();
+        if (rate > 0) {
+            long now = context.env().nanoTime();
+            throttle =
+                    throttle == null ? new Throttle(client.connection().policy().limits(), now) : throttle;
+            throttle.setTenantUntil(
+                    context.services().registry().usage(membership.tenant()).published(rate, now));
+        }
     }
 
     /** The authenticators have looked at it again. */
@@ -249,6 +275,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private void onConnectedPacket(MqttPacket packet) {
         if (packet instanceof Publish publish) {
             publishes.onPublish(publish);
+            if (membership != null) {
+                chargeTenant();
+            }
             if (throttle != null) {
                 long now = context().env().nanoTime();
                 throttle.published(publish.topic().length() + publish.payload().length, now);

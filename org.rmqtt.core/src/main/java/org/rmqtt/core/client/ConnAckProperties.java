@@ -6,6 +6,7 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
 
 /** What CONNACK says beside its reason, MQTT 5.0 section 3.2.2.3, and whether it fits into what the client takes. */
 final class ConnAckProperties {
@@ -67,7 +68,8 @@ final class ConnAckProperties {
         }
         properties.set(Property.MAXIMUM_PACKET_SIZE, (long) limits.maxPacketSize());
         if (connect.clientId().isEmpty()) {
-            properties.set(Property.ASSIGNED_CLIENT_IDENTIFIER, info.clientId());
+            properties.set(
+                    Property.ASSIGNED_CLIENT_IDENTIFIER, Tenant.localView(info).clientId());
         }
         if (limits.maxTopicAliases() > 0 && aliases) {
             properties.set(Property.TOPIC_ALIAS_MAXIMUM, limits.maxTopicAliases());

@@ -21,6 +21,8 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
+import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
@@ -116,6 +118,9 @@ final class ConnectFlow {
             refusal = SHUTTING_DOWN;
         } else if (InnerIds.isReserved(clientId) && !connection.info().isInner()) {
             refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "this client id is reserved for the broker");
+        } else if (Tenant.isMounted(clientId)) {
+            refusal = new Refusal(
+                    ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "client ids below " + Tenant.ROOT + " are reserved");
         } else if (refusal == null
                 && first.version().isV5()
                 && first.will() != null
@@ -172,11 +177,20 @@ final class ConnectFlow {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "its credentials have expired"));
             return;
         }
-        if (!applyLimits()) {
+        int tenantsVersion = services().hooks().tenantResolvers().version();
+        if (!resolveTenant(login) || !applyLimits()) {
             return;
         }
         Authorization.Request request = connect.will() == null ? null : prepareWill(connect.will());
-        client.letIn(info, login, request);
+        if (request != null && will == null) {
+            refuse(new Refusal(ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG));
+            return;
+        }
+        client.letIn(info, login, request, tenantsVersion);
+        if (request != null && TenantBoundary.isClosedTo(info, request.topic())) {
+            willAuthorized(TenantBoundary.CLOSED);
+            return;
+        }
         Permission permission =
                 will == null ? Permission.UNDISPUTED : client.authorization().decide(request, this::willAuthorized);
         if (permission != null) {
@@ -184,14 +198,37 @@ final class ConnectFlow {
         }
     }
 
+    /** Mounts the client id if the client has a tenant; false if the client has been refused. */
+    private boolean resolveTenant(AuthenticationChain.Outcome login) {
+        TenantDecision decision = services().hooks().tenantOf(info, login.by() != null);
+        if (decision instanceof TenantDecision.Refuse refusal) {
+            refuse(Refusal.of(new AuthDecision.Deny(refusal.reason(), refusal.reasonString())));
+            return false;
+        }
+        if (decision instanceof TenantDecision.Member member) {
+            info = info.withClientId(member.tenant().mountClientId(info.clientId()));
+            client.setMembership(member);
+            // before the claim, which would take over the session
+            Refusal barred = AuthenticationChain.barred(services().hooks(), info);
+            if (barred != null) {
+                refuse(barred);
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Replaces the listener's limits by the client's own; false if the client has been refused. */
     private boolean applyLimits() {
         ClientLimits limits = connection.info().isInner()
                 ? ClientLimits.NONE
-                : services().hooks().limitsOf(info);
+                : services().hooks().limitsOf(Tenant.localView(info));
         if (limits == null) {
             refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "a plug-in failed to set the client's limits"));
             return false;
+        }
+        if (client.membership() != null) {
+            limits = limits.orElse(client.membership().limits());
         }
         ClientInfo limited = info.withLimits(limits.orElse(info.grant().limits()));
         if (limited != info) {
@@ -202,13 +239,19 @@ final class ConnectFlow {
         return true;
     }
 
-    /** Sets the will as it is stored, and returns the request for the topic that it will be published to. */
+    /** Sets the will as it is stored, unless it cannot be mounted, and returns the request for the topic that it will be published to. */
     private Authorization.Request prepareWill(Will asked) {
         DelayedTopic delayed = check.hasDelayedWill() ? DelayedTopic.parse(asked.topic()) : null;
-        String topic = services().hooks().topicOf(info, delayed == null ? asked.topic() : delayed.topic());
-        will = DelayedTopic.withTopic(
-                asked, delayed == null ? topic : new DelayedTopic(delayed.seconds(), topic).forWill());
-        return new Authorization.Request(Authorizer.Action.PUBLISH, topic, will.qos(), will.retain());
+        String topic =
+                services().hooks().topicOf(Tenant.localView(info), delayed == null ? asked.topic() : delayed.topic());
+        will = DelayedTopic.withTopic(asked, topic);
+        if (client.membership() != null) {
+            will = TenantBoundary.mount(client.context(), client.membership(), will);
+        }
+        if (will != null && delayed != null) {
+            will = DelayedTopic.withTopic(will, new DelayedTopic(delayed.seconds(), will.topic()).forWill());
+        }
+        return new Authorization.Request(Authorizer.Action.PUBLISH, topic, asked.qos(), asked.retain());
     }
 
     /** A will is a PUBLISH that the client asks for in advance. */
@@ -283,6 +326,14 @@ final class ConnectFlow {
         int max = connection.info().isInner() ? 0 : contexts.limits().maxSessions();
         if (max > 0 && services.registry().size() >= max && services.registry().get(info.clientId()) == null) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node has reached its session limit: " + max));
+            return;
+        }
+        TenantDecision.Member member = client.membership();
+        int quota = member == null ? 0 : member.quota().maxSessions();
+        if (quota > 0
+                && services.registry().size(member.tenant()) >= quota
+                && services.registry().get(info.clientId()) == null) {
+            refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the tenant has reached its session limit: " + quota));
             return;
         }
         willBytes = will == null ? 0 : Weight.of(will);

@@ -1,6 +1,7 @@
 package org.rmqtt.core.client;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
@@ -10,6 +11,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 
@@ -28,7 +30,7 @@ public final class OperatorSubscriptions {
                     .clientEvents()
                     .subscribeReceived(
                             session.knownClient(), List.of(new Subscribe.Entry(asked, SubscriptionOptions.of(qos))));
-            return TopicFilter.parse(rewrite(session, asked))
+            return routed(session, asked)
                     .map(filter -> authorize(session, filter, qos)
                             .thenCompose(isAllowed -> isAllowed
                                     ? Subscribing.subscribe(session, filter, qos)
@@ -41,7 +43,7 @@ public final class OperatorSubscriptions {
     public static CompletionStage<Boolean> unsubscribe(Session session, String asked) {
         return onLoop(session, () -> {
             session.context().clientEvents().unsubscribeReceived(session.knownClient(), List.of(asked));
-            String rewritten = rewrite(session, asked);
+            String rewritten = routed(session, asked).map(TopicFilter::text).orElse(asked);
             return Subscribing.unsubscribe(session, asked)
                     .thenCompose(existed -> existed || rewritten.equals(asked)
                             ? CompletableFuture.completedFuture(existed)
@@ -53,18 +55,32 @@ public final class OperatorSubscriptions {
         return CompletableFuture.supplyAsync(task, session.loop()::execute).thenCompose(result -> result);
     }
 
-    private static String rewrite(Session session, String filter) {
-        return session.context().services().hooks().rewriteFilter(session.knownClient(), filter);
+    /** A filter as the routing table has it. For a tenant's session, an operator may give the local or the mounted form. */
+    private static Optional<TopicFilter> routed(Session session, String asked) {
+        Tenant tenant = session.tenant();
+        String local = tenant == null
+                ? asked
+                : TopicFilter.parse(asked)
+                        .map(tenant::local)
+                        .map(TopicFilter::text)
+                        .orElse(asked);
+        return TopicFilter.parse(session.context()
+                        .services()
+                        .hooks()
+                        .rewriteFilter(Tenant.localView(session.knownClient()), local))
+                .map(filter -> TenantBoundary.mount(tenant, filter));
     }
 
     private static CompletionStage<Boolean> authorize(Session session, TopicFilter filter, QoS qos) {
         if (!(session.connection() instanceof ClientConnection client)) {
             return CompletableFuture.completedFuture(true);
         }
-        Authorization.Request request =
-                new Authorization.Request(Authorizer.Action.SUBSCRIBE, filter.filter(), qos, false);
+        Authorization.Request request = new Authorization.Request(
+                Authorizer.Action.SUBSCRIBE, client.authorization().local(filter.filter()), qos, false);
         CompletableFuture<Permission> answer = new CompletableFuture<>();
-        Permission known = client.authorization().decide(request, answer::complete);
+        Permission known = TenantBoundary.isClosedTo(client.client(), filter.filter())
+                ? TenantBoundary.CLOSED
+                : client.authorization().decide(request, answer::complete);
         if (known != null) {
             answer.complete(known);
         }

@@ -18,6 +18,7 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageNumbers;
@@ -292,7 +293,7 @@ final class PublishFlow {
 
     private Interception ask(Ranked.Named<PublishInterceptor> interceptor, Message message) {
         try {
-            return Objects.requireNonNull(interceptor.service().onPublish(client.client(), message));
+            return Objects.requireNonNull(interceptor.service().onPublish(authorization.client(), message));
         } catch (RuntimeException | LinkageError e) {
             context.services().hooks().failed(interceptor.name(), e);
             return Interception.PROCEED;
@@ -325,10 +326,12 @@ final class PublishFlow {
 
     // ---- authorisers
 
+    private static Authorization.Request request(Message message) {
+        return new Authorization.Request(Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());
+    }
+
     private void authorize(Incoming incoming) {
-        Message message = incoming.message();
-        Authorization.Request request =
-                new Authorization.Request(Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());
+        Authorization.Request request = request(incoming.message());
         Permission permission = authorization.decide(request, later -> {
             client.release(Hold.ANSWER);
             authorized(request, later, incoming);
@@ -358,7 +361,10 @@ final class PublishFlow {
     // ---- the broker has the message
 
     private void accept(Message allowed, QoS qos, int packetId, long delaySeconds) {
-        Message message = context.services().hooks().addressed(allowed);
+        Message message = toRoute(allowed, qos, packetId, delaySeconds);
+        if (message == null) {
+            return;
+        }
         if (qos == QoS.EXACTLY_ONCE && !client.isOpen()) {
             // the client has not waited for whoever was asked, and brings it again
             return;
@@ -390,6 +396,26 @@ final class PublishFlow {
         } else {
             delay(message, qos, packetId, delaySeconds);
         }
+    }
+
+    /** An allowed message as it is routed: mounted, and addressed. Null if it has been refused. */
+    private Message toRoute(Message allowed, QoS qos, int packetId, long delaySeconds) {
+        Hooks hooks = context.services().hooks();
+        TenantDecision.Member member = client.membership();
+        if (member == null && !TenantBoundary.isClosedTo(client.client(), allowed.topic())) {
+            return hooks.addressed(allowed);
+        }
+        Message mounted = member == null ? null : member.tenant().mount(allowed);
+        if (mounted != null) {
+            return TenantBoundary.withinQuota(context, member, hooks.addressed(mounted));
+        }
+        Incoming incoming = new Incoming(allowed, qos, packetId, delaySeconds);
+        if (member == null) {
+            authorized(request(allowed), TenantBoundary.CLOSED, incoming);
+        } else {
+            refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG);
+        }
+        return null;
     }
 
     /** Goes on when there is room; that there is little memory is no reason any more after so many times. */

@@ -87,7 +87,7 @@ final class SubscribeFlow {
         }
         List<Subscribe.Entry> entries = new ArrayList<>();
         for (Ranked.Named<AutoSubscriber> each : hooks.autoSubscribers().all()) {
-            entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(client.client()), List.of()));
+            entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(authorization.client()), List.of()));
         }
         if (!entries.isEmpty()) {
             context.clientEvents().subscribeReceived(client.client(), entries);
@@ -138,7 +138,21 @@ final class SubscribeFlow {
     }
 
     private String rewrite(String filter) {
-        return connection.info().isInner() ? filter : context.services().hooks().rewriteFilter(client.client(), filter);
+        return connection.info().isInner()
+                ? filter
+                : context.services().hooks().rewriteFilter(authorization.client(), filter);
+    }
+
+    /** A local filter as the routing table has it; null if it is too long. */
+    private TopicFilter mount(TopicFilter filter) {
+        return TenantBoundary.mount(session.tenant(), filter);
+    }
+
+    /** The same for its text. One that cannot be mounted stays, and is no subscription of the session. */
+    private String mount(String text) {
+        return session.tenant() == null
+                ? text
+                : parse(text).map(this::mount).map(TopicFilter::text).orElse(text);
     }
 
     /** Whether the client is to get the topics of the filter that it has asked for: not if wildcards have changed places. */
@@ -171,7 +185,9 @@ final class SubscribeFlow {
 
     private ReasonCode refusal(Pending pending, TopicFilter filter) {
         int levels = policy.limits().maxTopicLevels();
-        if (levels > 0 && Topics.levels(filter.filter()) > levels || RewrittenFilters.isNote(filter.text())) {
+        if (levels > 0 && Topics.levels(filter.filter()) > levels
+                || RewrittenFilters.isNote(filter.text())
+                || mount(filter) == null) {
             return ReasonCode.TOPIC_FILTER_INVALID;
         }
         if (filter.isShared()
@@ -182,7 +198,7 @@ final class SubscribeFlow {
         int max = policy.limits().maxSubscriptions();
         if (max > 0
                 && session.subscriptions() - session.rewrites() + pending.wanted.size() >= max
-                && !context.delivery().has(session, filter)) {
+                && !context.delivery().has(session, mount(filter))) {
             return ReasonCode.QUOTA_EXCEEDED;
         }
         return null;
@@ -190,6 +206,10 @@ final class SubscribeFlow {
 
     /** Asks whether the client may subscribe; false if the answer comes later and the flow goes on then. */
     private boolean authorize(Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
+        if (TenantBoundary.isClosedTo(client.client(), filter.filter())) {
+            authorized(TenantBoundary.CLOSED, pending, place, filter, options);
+            return true;
+        }
         if (authorization.isOpen(Authorizer.Action.SUBSCRIBE)) {
             authorized(Permission.UNDISPUTED, pending, place, filter, options);
             return true;
@@ -218,13 +238,14 @@ final class SubscribeFlow {
         if (permission.allowed()) {
 
             QoS granted = options.qos().min(policy.limits().maxQos());
-            pending.wanted.add(new Command.Filter(filter, options.withQos(granted)));
+            TopicFilter mounted = mount(filter);
+            pending.wanted.add(new Command.Filter(mounted, options.withQos(granted)));
             pending.places.add(place);
             String asked = pending.packet.entries().get(place).filter();
             if (isRestored(asked, filter.text())) {
-                session.rewritten().add(filter.text(), asked);
+                session.rewritten().add(mounted.text(), mount(asked));
             } else {
-                session.forgetRewrite(filter.text());
+                session.forgetRewrite(mounted.text());
             }
         } else {
             context.counters().add(Counter.SUBSCRIBE_AUTH_ERROR);
@@ -307,8 +328,8 @@ final class SubscribeFlow {
     }
 
     private String subscribedFor(String asked) {
-        String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(asked);
-        return known == null ? rewrite(asked) : known;
+        String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(mount(asked));
+        return known == null ? mount(rewrite(asked)) : known;
     }
 
     private void onUnsubscribed(Unsubscribe packet, List<String> filters, CommandReply reply) {

@@ -70,10 +70,10 @@ final class SubscriptionCheck {
         client.connection().loop().afterInput(this::proceed);
     }
 
-    private static Authorization.Request request(RouteView subscription) {
+    private Authorization.Request request(RouteView subscription) {
         return new Authorization.Request(
                 Authorizer.Action.SUBSCRIBE,
-                subscription.filter(),
+                client.authorization().local(subscription.filter()),
                 subscription.options().qos(),
                 false);
     }

@@ -14,6 +14,7 @@ final class Throttle {
     // until when what has come so far takes at the rates
     private long publishesUntil;
     private long bytesUntil;
+    private long tenantUntil;
 
     /** One read may bring many packets: they pay one by one, and so pass evenly. */
     private int unpaidBytes;
@@ -22,6 +23,7 @@ final class Throttle {
         this.limits = limits;
         publishesUntil = nowNanos;
         bytesUntil = nowNanos;
+        tenantUntil = nowNanos;
     }
 
     /** Bytes have been read; what is left of the read before is due. */
@@ -36,6 +38,11 @@ final class Throttle {
         publishesUntil = after(publishesUntil, 1, limits.publishesPerSecond(), nowNanos);
     }
 
+    /** Until when the publishes of the whole tenant take at its rate, up to this connection's last one. */
+    void setTenantUntil(long nanos) {
+        tenantUntil = nanos;
+    }
+
     private void pay(int bytes, long nowNanos) {
         unpaidBytes -= bytes;
         bytesUntil = after(bytesUntil, bytes, limits.bytesPerSecond(), nowNanos);
@@ -47,6 +54,7 @@ final class Throttle {
 
     /** How long it has to wait; if negative, at least for how long it has been free to send. */
     long waitNanos(long nowNanos) {
-        return Math.max(publishesUntil - nowNanos, bytesUntil - nowNanos) - SECOND_NANOS;
+        long own = Math.max(publishesUntil - nowNanos, bytesUntil - nowNanos);
+        return Math.max(own, tenantUntil - nowNanos) - SECOND_NANOS;
     }
 }

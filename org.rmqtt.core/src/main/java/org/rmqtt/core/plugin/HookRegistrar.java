@@ -24,6 +24,8 @@ import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.loop.SystemEnvironment;
 
 /** Takes the hooks of plug-ins from the service registry. */
@@ -202,5 +204,26 @@ public final class HookRegistrar {
 
     void removeSharedSubscriptionStrategy(ServiceReference<SharedSubscriptionStrategy> reference) {
         hooks.sharedStrategies().remove(reference);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addTenantResolver(ServiceReference<TenantResolver> reference, TenantResolver service) {
+        hooks.tenantResolvers().add(reference, service);
+        hooks.accessChanged();
+    }
+
+    void updatedTenantResolver(ServiceReference<TenantResolver> reference) {
+        hooks.tenantResolvers().changed();
+        hooks.accessChanged();
+    }
+
+    /** The stand-in has no timeout: without it, the clients of all tenants would meet in the topics outside the tenants. */
+    void removeTenantResolver(ServiceReference<TenantResolver> reference, TenantResolver service) {
+        if (hooks.ask(
+                new Ranked.Named<>(service.getClass().getName(), service), TenantResolver::assignsTenants, true)) {
+            hooks.tenantResolvers().standIn(reference, over -> (client, isAuthenticated) -> TenantDecision.UNAVAILABLE);
+        } else {
+            hooks.tenantResolvers().remove(reference);
+        }
     }
 }

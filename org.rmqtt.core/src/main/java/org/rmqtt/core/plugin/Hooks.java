@@ -19,6 +19,9 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -42,6 +45,7 @@ public final class Hooks {
     private final Ranked<DeliveryInterceptor> deliveryInterceptors = new Ranked<>();
     private final Ranked<ClientLimiter> limiters = new Ranked<>();
     private final Ranked<SharedSubscriptionStrategy> sharedStrategies = new Ranked<>();
+    private final Ranked<TenantResolver> tenantResolvers = new Ranked<>();
     private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
@@ -120,6 +124,11 @@ public final class Hooks {
         return sharedStrategies;
     }
 
+    /** The tenant resolvers. */
+    public Ranked<TenantResolver> tenantResolvers() {
+        return tenantResolvers;
+    }
+
     /** What a plug-in answers; something else if it throws or has no answer. */
     public <T, R> R ask(Ranked.Named<T> plugin, Function<T, R> question, R otherwise) {
         try {
@@ -195,6 +204,21 @@ public final class Hooks {
         return all;
     }
 
+    /** See {@link TenantResolver#resolve}. The clients that plug-ins connect from inside have no tenant. */
+    public TenantDecision tenantOf(ClientInfo client, boolean isAuthenticated) {
+        if (client.connection().isInner()) {
+            return TenantDecision.NONE;
+        }
+        for (Ranked.Named<TenantResolver> each : tenantResolvers.all()) {
+            TenantDecision decision =
+                    ask(each, resolver -> resolver.resolve(client, isAuthenticated), TenantDecision.UNAVAILABLE);
+            if (!(decision instanceof TenantDecision.None)) {
+                return decision;
+            }
+        }
+        return TenantDecision.NONE;
+    }
+
     /** The receiver that a topic names; null for an ordinary topic. */
     public Addressing.Address addressOf(String topic) {
         for (Ranked.Named<Addressing> each : addressings.all()) {
@@ -206,12 +230,24 @@ public final class Hooks {
         return null;
     }
 
-    /** A message as it is routed: for one client if its topic names one. */
+    /** A message as it is routed: for one client if its topic names one. An address never leads into or out of a tenant. */
     public Message addressed(Message message) {
-        Addressing.Address to = addressOf(message.topic());
-        return to == null || to.clientId() == null || !Topics.isValidName(to.topic())
-                ? message
-                : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+        if (addressings.isEmpty()) {
+            return message;
+        }
+        Tenant tenant = Tenant.of(message.topic());
+        String local = tenant == null ? message.topic() : tenant.local(message.topic());
+        Addressing.Address to = local == null ? null : addressOf(local);
+        if (to == null || to.clientId() == null || !Topics.isValidName(to.topic())) {
+            return message;
+        }
+        if (tenant == null) {
+            return Tenant.isMounted(to.clientId()) || Tenant.isMounted(to.topic())
+                    ? message
+                    : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+        }
+        String topic = tenant.mount(to.topic());
+        return topic == null ? message : message.withTopic(DirectTopics.of(tenant.mountClientId(to.clientId()), topic));
     }
 
     /** Hangs an object in as each kind of hook that it is, where there is no framework; whether it is any. */
@@ -225,7 +261,8 @@ public final class Hooks {
                 | append(plugin, AutoSubscriber.class, autoSubscribers)
                 | append(plugin, DeliveryInterceptor.class, deliveryInterceptors)
                 | append(plugin, ClientLimiter.class, limiters)
-                | append(plugin, SharedSubscriptionStrategy.class, sharedStrategies);
+                | append(plugin, SharedSubscriptionStrategy.class, sharedStrategies)
+                | append(plugin, TenantResolver.class, tenantResolvers);
     }
 
     private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {

@@ -10,6 +10,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.store.RetainStore;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 
@@ -498,5 +499,10 @@ public final class RetainedMessages {
     /** How many messages are kept. */
     public int count() {
         return trie.count();
+    }
+
+    /** How many messages are kept for a tenant. */
+    public int count(Tenant tenant) {
+        return trie.count(tenant);
     }
 }

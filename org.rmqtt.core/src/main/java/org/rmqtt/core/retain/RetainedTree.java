@@ -1,12 +1,16 @@
 package org.rmqtt.core.retain;
 
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.core.topic.TopicTrie;
 
 /** The retained messages by topic, counted and weighed. Reading never waits; writers take turns, which is up to the caller. */
@@ -19,6 +23,7 @@ final class RetainedTree {
 
     private final TopicTrie<Message> trie = new TopicTrie<>();
     private final AtomicInteger count = new AtomicInteger();
+    private final Map<Tenant, Integer> tenantCounts = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
 
     RetainedTree(MemoryBudget budget) {
@@ -34,6 +39,18 @@ final class RetainedTree {
         return count.get();
     }
 
+    int count(Tenant tenant) {
+        return tenantCounts.getOrDefault(tenant, 0);
+    }
+
+    private void count(Message message, int change) {
+        count.addAndGet(change);
+        Tenant tenant = Tenant.of(DirectTopics.shown(message).topic());
+        if (tenant != null) {
+            tenantCounts.merge(tenant, change, (before, more) -> before + more == 0 ? null : before + more);
+        }
+    }
+
     /** Whether there is memory for a message; always if it is not larger than the one that it replaces. */
     boolean hasRoomFor(Message message) {
         Message old = trie.get(message.topic());
@@ -46,7 +63,7 @@ final class RetainedTree {
         Message old = trie.get(message.topic());
         trie.put(message.topic(), message);
         if (old == null) {
-            count.incrementAndGet();
+            count(message, 1);
         }
         budget.add(Holder.RETAINED, Weight.of(message) - (old == null ? -PLACE : Weight.of(old)));
     }
@@ -58,7 +75,7 @@ final class RetainedTree {
             return false;
         }
         trie.remove(topic);
-        count.decrementAndGet();
+        count(old, -1);
         budget.add(Holder.RETAINED, -PLACE - Weight.of(old));
         return true;
     }

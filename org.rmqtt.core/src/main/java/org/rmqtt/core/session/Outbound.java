@@ -218,16 +218,19 @@ public final class Outbound {
                 || tokens.take(session.loop(), session.context().env().nanoTime(), this::drain);
     }
 
-    /** A message as the client is to see it, with its remaining lifetime; null if an interceptor withholds it. */
+    /** A message as the client is to see it, with its remaining lifetime; null if it is withheld. */
     Message shown(Message message) {
         Message seen = feed == null ? session.shown(message) : message;
+        if (seen == null) {
+            return null;
+        }
         if (feed != null || seen.properties().hasExpiry()) {
             seen = MessageTime.toMachine(seen, session.context().env());
         }
         Hooks hooks = session.context().services().hooks();
         return hooks.deliveryInterceptors().isEmpty() || feed != null
                 ? seen
-                : hooks.interceptDelivery(session.client(), seen);
+                : hooks.interceptDelivery(session.localClient(), seen);
     }
 
     /** Sends a message; false if it is too large for the client, or withheld. */

@@ -13,6 +13,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
@@ -36,6 +37,9 @@ import org.rmqtt.core.topic.DirectTopics;
 public final class Session implements LocalClient {
     // lives as long as the session
     private final String clientId;
+    /** Null outside the tenants. It follows from the client id, so it needs no storage and no plug-in. */
+    private final Tenant tenant;
+
     private final LoopContext context;
     private final Inbox inbox;
     private final Outbound outbound;
@@ -55,6 +59,7 @@ public final class Session implements LocalClient {
     private volatile Leaving leaving;
 
     private ClientInfo client;
+    private ClientInfo localClient;
     private final int createdSeconds;
     private int connectedSeconds;
     private int disconnectedSeconds;
@@ -80,6 +85,7 @@ public final class Session implements LocalClient {
 
     private Session(String clientId, LoopContext context, long epoch, SessionResidence residence) {
         this.clientId = clientId;
+        this.tenant = Tenant.of(clientId);
         this.context = context;
         this.epoch = epoch;
         this.residence = residence;
@@ -314,11 +320,27 @@ public final class Session implements LocalClient {
         }
     }
 
-    /** A message with the topic that the client is to see. */
+    /**
+     * A message with the topic that the connected client is to see. Null if it would cross the boundary of a tenant, by whatever
+     * subscription it has come.
+     */
     Message shown(Message message) {
-        return rewritten == null || DirectTopics.is(message.topic())
-                ? DirectTopics.shown(message)
-                : rewritten.shown(message);
+        Message routed = DirectTopics.shown(message);
+        Message seen = rewritten == null || routed != message ? routed : rewritten.shown(message);
+        if (tenant != null) {
+            return tenant.local(seen);
+        }
+        return Tenant.isMounted(routed.topic()) && !client.superuser() ? null : seen;
+    }
+
+    /** The tenant of the session, or null; any thread. */
+    public Tenant tenant() {
+        return tenant;
+    }
+
+    /** The client as the hooks that decide see it, or null before its first CONNACK. */
+    public ClientInfo localClient() {
+        return localClient;
     }
 
     /** Null while the client is offline. */
@@ -344,6 +366,7 @@ public final class Session implements LocalClient {
     /** The authenticators say something else of the connected client. */
     public void setClient(ClientInfo now) {
         client = now;
+        localClient = Tenant.localView(now);
     }
 
     private int nowSeconds() {
@@ -570,7 +593,7 @@ public final class Session implements LocalClient {
             persist();
         }
         connection = newConnection;
-        client = newClient;
+        setClient(newClient);
         cleanStart = connect.cleanStart();
         sessionPresent = present;
         keepAliveSeconds = (char) keepAlive;

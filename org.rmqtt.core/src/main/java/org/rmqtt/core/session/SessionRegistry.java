@@ -1,13 +1,16 @@
 package org.rmqtt.core.session;
 
 import java.util.Collection;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
+import org.rmqtt.api.tenant.Tenant;
 
 /** The sessions of this node by client id. Any thread. */
 public final class SessionRegistry {
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Tenant, TenantUsage> tenants = new ConcurrentHashMap<>();
     private volatile boolean storesQos0 = true;
 
     /** The session of a client, or null. */
@@ -38,19 +41,42 @@ public final class SessionRegistry {
                 return old;
             }
             out[0] = old;
-            return fresh;
+            return old == null ? counted(fresh, 1) : fresh;
         });
         return out[0];
     }
 
     /** The session of a client; a new one if there is none. */
     public Session getOrMake(String clientId, Function<String, Session> maker) {
-        return sessions.computeIfAbsent(clientId, maker);
+        return sessions.computeIfAbsent(clientId, id -> counted(maker.apply(id), 1));
     }
 
     /** Takes a session out, if it is the one there. */
     public void remove(Session session) {
-        sessions.remove(session.clientId(), session);
+        if (sessions.remove(session.clientId(), session)) {
+            counted(session, -1);
+        }
+    }
+
+    private Session counted(Session session, int change) {
+        if (session.tenant() != null) {
+            tenants.compute(session.tenant(), (tenant, known) -> {
+                TenantUsage usage = known == null ? new TenantUsage() : known;
+                usage.sessions += change;
+                return usage.sessions == 0 ? null : usage;
+            });
+        }
+        return session;
+    }
+
+    /** How many sessions a tenant has. */
+    public int size(Tenant tenant) {
+        return usage(tenant).sessions;
+    }
+
+    /** What a tenant uses. */
+    public TenantUsage usage(Tenant tenant) {
+        return Objects.requireNonNullElseGet(tenants.get(tenant), TenantUsage::new);
     }
 
     /** Sets whether offline sessions queue QoS 0 messages. */

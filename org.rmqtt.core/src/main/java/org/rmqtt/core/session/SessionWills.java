@@ -1,10 +1,12 @@
 package org.rmqtt.core.session;
 
+import java.util.Objects;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
@@ -43,12 +45,22 @@ public final class SessionWills implements WillPublisher {
         DelayedTopic delayed = DelayedTopic.ofWill(will.will().topic());
         // a later connection of the same client id may be another user's
         ClientInfo client = session.epoch() == will.epoch() ? session.client() : null;
+        Message stored = message(will, delayed == null ? will.will().topic() : delayed.topic(), client)
+                .withNumber(number);
+        Tenant tenant = Tenant.of(will.clientId());
+        Message local = tenant == null ? stored : tenant.local(stored);
+        if (local == null) {
+            loop().execute(accepted);
+            return;
+        }
         BrokerMessages.intercept(
                 session.context(),
-                client == null ? BrokerMessages.unconnected(will.clientId(), false) : client,
-                message(will, delayed == null ? will.will().topic() : delayed.topic(), client)
-                        .withNumber(number),
-                message -> route(message, delayed, accepted),
+                Tenant.localView(client == null ? BrokerMessages.unconnected(will.clientId(), false) : client),
+                local,
+                message -> route(
+                        tenant == null ? message : Objects.requireNonNullElse(tenant.mount(message), stored),
+                        delayed,
+                        accepted),
                 reason -> loop().execute(accepted));
     }
 

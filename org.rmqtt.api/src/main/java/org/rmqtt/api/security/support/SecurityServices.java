@@ -16,10 +16,11 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.tenant.TenantResolver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers a security plug-in as authenticator, authoriser and gatekeeper, whichever it is, and tells the broker of changes. */
+/** Registers a security plug-in in each of its roles (authenticator, authoriser, gatekeeper, tenant resolver), and tells the broker of changes. */
 public final class SecurityServices implements Readiness, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityServices.class);
 
@@ -61,7 +62,7 @@ public final class SecurityServices implements Readiness, AutoCloseable {
             LOG.error("{}", trouble);
         }
         if (registration == null) {
-            String[] roles = Stream.of(Authorizer.class, Authenticator.class, Gatekeeper.class)
+            String[] roles = Stream.of(Authorizer.class, Authenticator.class, Gatekeeper.class, TenantResolver.class)
                     .filter(role -> role.isInstance(service))
                     .map(Class::getName)
                     .toArray(String[]::new);
