@@ -38,6 +38,7 @@
     <module>org.rmqtt.ban</module>
     <module>org.rmqtt.cluster.broadcast</module>
     <module>org.rmqtt.topic</module>
+    <module>org.rmqtt.tenants</module>
     <module>org.rmqtt.bridge</module>
     <module>org.rmqtt.bridge.mqtt</module>
     <module>org.rmqtt.bridge.kafka</module>

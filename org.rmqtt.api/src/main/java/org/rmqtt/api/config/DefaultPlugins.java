@@ -22,7 +22,8 @@ public final class DefaultPlugins {
             "rmqtt-auth-http",
             "rmqtt-auth-jwt",
             "rmqtt-auth-ldap",
-            "rmqtt-auth-sql");
+            "rmqtt-auth-sql",
+            "rmqtt-tenants");
 
     private DefaultPlugins() {}
 }

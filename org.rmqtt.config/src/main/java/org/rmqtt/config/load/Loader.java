@@ -90,6 +90,7 @@ public final class Loader {
                 "rmqtt-auth-ldap",
                 "rmqtt-auth-sql",
                 "rmqtt-ban",
+                "rmqtt-tenants",
                 Broadcast.PLUGIN,
                 "rmqtt-topic-rewrite",
                 "rmqtt-auto-subscription",

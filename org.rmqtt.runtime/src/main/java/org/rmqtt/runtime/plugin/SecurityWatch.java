@@ -33,13 +33,15 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.tenant.TenantResolver;
 
 /**
  * Refuses clients in the place of a security component that cannot start, and raises an alarm for a security plug-in that was stopped.
  * Thread-safe.
  */
 final class SecurityWatch implements AlarmSource, AutoCloseable {
-    private static final List<Class<?>> ROLES = List.of(Authenticator.class, Authorizer.class, Gatekeeper.class);
+    private static final List<Class<?>> ROLES =
+            List.of(Authenticator.class, Authorizer.class, Gatekeeper.class, TenantResolver.class);
 
     private static final long UNLISTED_ALARM_NANOS = TimeUnit.MINUTES.toNanos(10);
 
@@ -193,7 +195,10 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
                 .map(plugin -> new Condition(
                         "security",
                         plugin,
-                        "Security plug-in " + plugin + " is stopped: its restrictions are not enforced"))
+                        "Security plug-in " + plugin + " is stopped: "
+                                + (plugin.equals("rmqtt-tenants")
+                                        ? "if it had tenants, every CONNECT is refused"
+                                        : "its restrictions are not enforced")))
                 .toList();
     }
 

@@ -1,0 +1,73 @@
+package org.rmqtt.tenants;
+
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.Takes;
+
+/** The keys of {@code rmqtt-tenants.toml}. An entry of {@code tenants} may repeat the quotas and {@code client_limits}. */
+@ObjectClassDefinition(
+        name = "RMQTT tenants",
+        description = "Changes take effect immediately, also for connected clients.")
+@MoreKeys(
+        families = {
+            @MoreKeys.Key(name = "client_limits\\..+", takes = @Takes(change = "new connections")),
+            // a list without tables is a key of its own
+            @MoreKeys.Key(name = "tenants", type = String[].class),
+            @MoreKeys.Key(name = "tenants\\.\\d+\\.name"),
+            @MoreKeys.Key(name = "tenants\\.\\d+\\.listeners", type = String[].class),
+            @MoreKeys.Key(
+                    name = "tenants\\.\\d+\\.(max_sessions|max_retained_messages|max_publishes_per_second)",
+                    type = int.class,
+                    takes = @Takes(from = "0")),
+            @MoreKeys.Key(name = "tenants\\.\\d+\\.client_limits\\..+", takes = @Takes(change = "new connections"))
+        })
+@interface TenantsConfig {
+    @AttributeDefinition(
+            name = "attribute",
+            description =
+                    "The JWT claim, or the attribute from another authenticator, that names the tenant. Empty disables this source.",
+            required = false)
+    @Takes
+    String attribute() default "";
+
+    @AttributeDefinition(
+            name = "certificate_field",
+            description = "The field of the client certificate's subject that names the tenant.")
+    @Takes(words = {"none", "O", "OU", "CN"})
+    String certificate__field() default "none";
+
+    @AttributeDefinition(
+            name = "username_separator",
+            description =
+                    "The tenant is the part of an authenticated user name after the last occurrence of this string,"
+                            + " such as `@`. Empty disables this source.",
+            required = false)
+    @Takes
+    String username__separator() default "";
+
+    @AttributeDefinition(
+            name = "allow_without_tenant",
+            description = "Accepts clients that have no tenant. Superusers without a tenant are always accepted.")
+    @Takes
+    boolean allow__without__tenant() default false;
+
+    @AttributeDefinition(
+            name = "max_sessions",
+            description = "Maximum number of connected and offline sessions of one tenant on one node; 0 for no limit.")
+    @Takes(from = "0")
+    int max__sessions() default 0;
+
+    @AttributeDefinition(
+            name = "max_retained_messages",
+            description = "Maximum number of retained messages of one tenant; 0 for no limit.")
+    @Takes(from = "0")
+    int max__retained__messages() default 0;
+
+    @AttributeDefinition(
+            name = "max_publishes_per_second",
+            description = "Maximum number of PUBLISH packets per second from all clients of one tenant on one node;"
+                    + " 0 for no limit.")
+    @Takes(from = "0")
+    int max__publishes__per__second() default 0;
+}
