@@ -23,7 +23,8 @@ public final class DefaultPlugins {
             "rmqtt-auth-http",
             "rmqtt-auth-jwt",
             "rmqtt-auth-ldap",
-            "rmqtt-auth-sql");
+            "rmqtt-auth-sql",
+            "rmqtt-tenants");
 
     private static final Pattern NODE_LOCAL = Pattern.compile("rmqtt-(?:cluster-\\w+|session-storage[\\w-]*)");
 

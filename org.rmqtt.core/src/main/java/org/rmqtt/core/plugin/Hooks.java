@@ -1,19 +1,27 @@
 package org.rmqtt.core.plugin;
 
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
+import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -34,6 +42,10 @@ public final class Hooks {
     private final Ranked<FilterInterceptor> filterInterceptors = new Ranked<>();
     private final Ranked<Addressing> addressings = new Ranked<>();
     private final Ranked<AutoSubscriber> autoSubscribers = new Ranked<>();
+    private final Ranked<DeliveryInterceptor> deliveryInterceptors = new Ranked<>();
+    private final Ranked<ClientLimiter> limiters = new Ranked<>();
+    private final Ranked<SharedSubscriptionStrategy> sharedStrategies = new Ranked<>();
+    private final Ranked<TenantResolver> tenantResolvers = new Ranked<>();
     private final Map<String, EnhancedAuthenticator> methods = new ConcurrentHashMap<>();
     private final Map<String, Long> lastLogged = new ConcurrentHashMap<>();
 
@@ -74,6 +86,8 @@ public final class Hooks {
         if (gatekeepers.dismiss(bundle) | authenticators.dismiss(bundle) | authorizers.dismiss(bundle)) {
             accessChanged();
         }
+        deliveryInterceptors.dismiss(bundle);
+        limiters.dismiss(bundle);
     }
 
     /** The publish interceptors. */
@@ -94,6 +108,25 @@ public final class Hooks {
     /** Those who subscribe clients when they connect. */
     public Ranked<AutoSubscriber> autoSubscribers() {
         return autoSubscribers;
+    }
+
+    /** The delivery interceptors. */
+    public Ranked<DeliveryInterceptor> deliveryInterceptors() {
+        return deliveryInterceptors;
+    }
+
+    Ranked<ClientLimiter> limiters() {
+        return limiters;
+    }
+
+    /** The strategies for shared subscriptions. */
+    public Ranked<SharedSubscriptionStrategy> sharedStrategies() {
+        return sharedStrategies;
+    }
+
+    /** The tenant resolvers. */
+    public Ranked<TenantResolver> tenantResolvers() {
+        return tenantResolvers;
     }
 
     /** What a plug-in answers; something else if it throws or has no answer. */
@@ -137,6 +170,55 @@ public final class Hooks {
         return current;
     }
 
+    /** A message as the delivery interceptors leave it; null if one withholds it or fails. */
+    public Message interceptDelivery(ClientInfo receiver, Message message) {
+        Message current = message;
+        for (Ranked.Named<DeliveryInterceptor> each : deliveryInterceptors.all()) {
+            try {
+                Message next = each.service().onDeliver(receiver, current).orElse(null);
+                if (next == null) {
+                    return null;
+                }
+                if (!next.topic().equals(current.topic()) && !Topics.isValidName(next.topic())) {
+                    throw new IllegalArgumentException("the replacement message has an invalid topic name");
+                }
+                current = next;
+            } catch (RuntimeException | LinkageError e) {
+                failed(each.name(), e);
+                return null;
+            }
+        }
+        return current;
+    }
+
+    /** The limits that the limiters set for a client; null if one of them fails. */
+    public ClientLimits limitsOf(ClientInfo client) {
+        ClientLimits all = ClientLimits.NONE;
+        for (Ranked.Named<ClientLimiter> each : limiters.all()) {
+            ClientLimits own = ask(each, limiter -> Objects.requireNonNull(limiter.limits(client)), null);
+            if (own == null) {
+                return null;
+            }
+            all = all.orElse(own);
+        }
+        return all;
+    }
+
+    /** See {@link TenantResolver#resolve}. The clients that plug-ins connect from inside have no tenant. */
+    public TenantDecision tenantOf(ClientInfo client, boolean isAuthenticated) {
+        if (client.connection().isInner()) {
+            return TenantDecision.NONE;
+        }
+        for (Ranked.Named<TenantResolver> each : tenantResolvers.all()) {
+            TenantDecision decision =
+                    ask(each, resolver -> resolver.resolve(client, isAuthenticated), TenantDecision.UNAVAILABLE);
+            if (!(decision instanceof TenantDecision.None)) {
+                return decision;
+            }
+        }
+        return TenantDecision.NONE;
+    }
+
     /** The receiver that a topic names; null for an ordinary topic. */
     public Addressing.Address addressOf(String topic) {
         for (Ranked.Named<Addressing> each : addressings.all()) {
@@ -148,12 +230,24 @@ public final class Hooks {
         return null;
     }
 
-    /** A message as it is routed: for one client if its topic names one. */
+    /** A message as it is routed: for one client if its topic names one. An address never leads into or out of a tenant. */
     public Message addressed(Message message) {
-        Addressing.Address to = addressOf(message.topic());
-        return to == null || to.clientId() == null || !Topics.isValidName(to.topic())
-                ? message
-                : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+        if (addressings.isEmpty()) {
+            return message;
+        }
+        Tenant tenant = Tenant.of(message.topic());
+        String local = tenant == null ? message.topic() : tenant.local(message.topic());
+        Addressing.Address to = local == null ? null : addressOf(local);
+        if (to == null || to.clientId() == null || !Topics.isValidName(to.topic())) {
+            return message;
+        }
+        if (tenant == null) {
+            return Tenant.isMounted(to.clientId()) || Tenant.isMounted(to.topic())
+                    ? message
+                    : message.withTopic(DirectTopics.of(to.clientId(), to.topic()));
+        }
+        String topic = tenant.mount(to.topic());
+        return topic == null ? message : message.withTopic(DirectTopics.of(tenant.mountClientId(to.clientId()), topic));
     }
 
     /** Hangs an object in as each kind of hook that it is, where there is no framework; whether it is any. */
@@ -164,7 +258,11 @@ public final class Hooks {
                 | append(plugin, PublishInterceptor.class, publishInterceptors)
                 | append(plugin, FilterInterceptor.class, filterInterceptors)
                 | append(plugin, Addressing.class, addressings)
-                | append(plugin, AutoSubscriber.class, autoSubscribers);
+                | append(plugin, AutoSubscriber.class, autoSubscribers)
+                | append(plugin, DeliveryInterceptor.class, deliveryInterceptors)
+                | append(plugin, ClientLimiter.class, limiters)
+                | append(plugin, SharedSubscriptionStrategy.class, sharedStrategies)
+                | append(plugin, TenantResolver.class, tenantResolvers);
     }
 
     private static <T> boolean append(Object plugin, Class<T> kind, Ranked<T> services) {
