@@ -34,7 +34,8 @@ public interface ConnectionHandler {
     /**
      * The connection is gone, whoever closed it.
      *
-     * @param cause what the transport knows: an I/O error, or null when the peer or the core closed it in order
+     * @param cause what the transport knows: an I/O error; a {@link java.util.concurrent.TimeoutException} if no CONNECT was
+     *     accepted within the handshake timeout; or null when the peer or the core closed it gracefully
      */
     void onClosed(Throwable cause);
 }

@@ -3,6 +3,7 @@ package org.rmqtt.core.client;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionPolicy;
@@ -342,6 +343,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
             leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why);
         } else if (state == State.CONNECTING) {
+            if (cause instanceof TimeoutException) {
+                context().counters().add(Counter.HANDSHAKE_TIMEOUT);
+            }
             state = State.CLOSED;
             connecting.onClosed();
         }

@@ -592,6 +592,9 @@ final class ConnectFlow {
         counters.add(Counter.CONNACK_ERROR);
         if (reason == ReasonCode.BAD_USER_NAME_OR_PASSWORD || reason == ReasonCode.NOT_AUTHORIZED) {
             counters.add(Counter.CONNACK_AUTH_ERROR);
+            if (info.username() == null) {
+                counters.add(Counter.AUTH_ANONYMOUS_ERROR);
+            }
         } else if (reason == ReasonCode.SERVER_UNAVAILABLE) {
             counters.add(Counter.CONNACK_UNAVAILABLE);
         }

@@ -222,6 +222,7 @@ final class PublishFlow {
             Incoming incoming = new Incoming(message, message.qos(), packetId, NOW);
             refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, "more than " + levels + " topic levels");
         } else if (isUntouched(message.topic()) && authorization.isAllowed(message)) {
+            context.counters().add(Counter.PUBLISH_CHECK_ACL);
             accept(message, message.qos(), packetId, NOW);
         } else {
             intercept(new Incoming(message, message.qos(), packetId, NOW));
@@ -326,6 +327,9 @@ final class PublishFlow {
     // ---- authorisers
 
     private void authorize(Incoming incoming) {
+        if (!connection.info().isInner()) {
+            context.counters().add(Counter.PUBLISH_CHECK_ACL);
+        }
         Message message = incoming.message();
         Authorization.Request request =
                 new Authorization.Request(Authorizer.Action.PUBLISH, message.topic(), message.qos(), message.retain());

@@ -190,6 +190,9 @@ final class SubscribeFlow {
 
     /** Asks whether the client may subscribe; false if the answer comes later and the flow goes on then. */
     private boolean authorize(Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
+        if (!connection.info().isInner()) {
+            context.counters().add(Counter.SUBSCRIBE_CHECK_ACL);
+        }
         if (authorization.isOpen(Authorizer.Action.SUBSCRIBE)) {
             authorized(Permission.UNDISPUTED, pending, place, filter, options);
             return true;

@@ -209,6 +209,9 @@ public final class ClientEvents {
 
     void acked(Session session, Inflight inflight) {
         count(Counter.ACKED, inflight.message);
+        if (inflight.retain) {
+            counters.add(Counter.ACKED_RETAINED);
+        }
         if (wants(EventType.MESSAGE_ACKED)) {
             emit(
                     EventType.MESSAGE_ACKED,

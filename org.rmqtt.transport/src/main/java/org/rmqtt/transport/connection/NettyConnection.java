@@ -13,6 +13,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionGate;
@@ -64,6 +65,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private boolean wasFull;
     private boolean isClosed;
     private Throwable closeCause;
+    private boolean isTimedOut;
     private long lastReadNanos = System.nanoTime();
     private ConnectionCloser closer;
     private ConnectionMove move;
@@ -253,7 +255,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         isClosed = true;
         inbound.release();
         output.release();
-        attempt(() -> handler.onClosed(closer == null ? closeCause : null));
+        attempt(() -> handler.onClosed(closer == null || isTimedOut ? closeCause : null));
     }
 
     @Override
@@ -394,6 +396,15 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             writer.write(last, inbound.version());
         }
         startClosing(!inbound.isOver());
+    }
+
+    /** Closes without a packet, and reports the timeout to the handler as the cause. */
+    public void closeOnHandshakeTimeout() {
+        if (closer == null && !isClosed) {
+            isTimedOut = true;
+            closeCause = new TimeoutException("handshake timeout");
+            close(null);
+        }
     }
 
     private void startClosing(boolean lingers) {

@@ -138,7 +138,7 @@ final class Child {
         if (connection == null) {
             closeNow();
         } else {
-            connection.close(null);
+            connection.closeOnHandshakeTimeout();
         }
     }
 
