@@ -137,6 +137,11 @@ class KeysIT {
     @CsvSource({
         "rmqtt-http-api, storage.redb.path",
         "rmqtt-http-api, storage.redis-cluster.urls",
+        "rmqtt-cluster-raft, verify_addr",
+        "rmqtt-cluster-raft, raft.grpc_reuseaddr",
+        "rmqtt-cluster-raft, raft.grpc_reuseport",
+        "rmqtt-cluster-raft, raft.max_uncommitted_size",
+        "rmqtt-cluster-raft, raft.max_committed_size_per_ready",
         "rmqtt-retainer, storage.sled.cache_capacity",
         "rmqtt-bridge-origin, attr_key"
     })

@@ -3,12 +3,28 @@ package org.rmqtt.cluster.raft.settings;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-cluster-raft.toml}. What is said to restart the Raft server keeps clients and sessions. */
 @ObjectClassDefinition(
         name = "RMQTT cluster on Raft",
         description = "Raft cluster. An invalid value is rejected and the previous configuration stays in effect.")
+@MoreKeys(
+        withoutEffect = {
+            @MoreKeys.NoEffect(
+                    names = "verify_addr",
+                    why = "a peer address that does not resolve is logged and retried"),
+            @MoreKeys.NoEffect(
+                    names = {"raft.grpc_reuseaddr", "raft.grpc_reuseport"},
+                    why = "Ratis sets the socket options of the Raft port"),
+            @MoreKeys.NoEffect(
+                    names = "raft.max_uncommitted_size",
+                    why = "raft.grpc_concurrency_limit limits the uncommitted log entries"),
+            @MoreKeys.NoEffect(
+                    names = "raft.max_committed_size_per_ready",
+                    why = "Ratis applies committed log entries one at a time")
+        })
 public @interface RaftConfig {
     /** Threads. */
     @AttributeDefinition(
