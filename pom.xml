@@ -47,6 +47,7 @@
     <module>org.rmqtt.session.storage</module>
     <module>org.rmqtt.session.storage.redis</module>
     <module>org.rmqtt.message.storage</module>
+    <module>org.rmqtt.sparkplug</module>
     <module>org.rmqtt.sys.topic</module>
     <module>org.rmqtt.opentelemetry</module>
     <module>org.rmqtt.plugin.template</module>

@@ -85,6 +85,7 @@
     <jose4j.version>0.9.7</jose4j.version>
     <kafka.version>4.4.0</kafka.version>
     <jnats.version>2.26.2</jnats.version>
+    <tahu.version>1.0.7</tahu.version>
     <jspecify.version>1.0.0</jspecify.version>
     <pulsar.version>4.2.4</pulsar.version>
     <bouncycastle.version>1.87</bouncycastle.version>
