@@ -57,6 +57,7 @@
     <module>org.rmqtt.cluster.raft</module>
     <module>run</module>
     <module>org.rmqtt.embedded</module>
+    <module>org.rmqtt.embedded.plugins</module>
     <module>org.rmqtt.simulator</module>
     <module>org.rmqtt.bench</module>
     <module>org.rmqtt.framework.test</module>

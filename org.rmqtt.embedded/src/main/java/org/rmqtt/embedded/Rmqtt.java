@@ -12,12 +12,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.ServiceLoader;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.core.broker.PlainBroker;
+import org.rmqtt.embedded.spi.PluginHost;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.transport.listener.PlainListener;
@@ -38,6 +40,8 @@ public final class Rmqtt implements AutoCloseable {
     /** What waits for the disk may take one of so many parts of the heap. */
     private static final int WAITING_PART = 16;
 
+    private static final String SESSION_STORAGE = "rmqtt-session-storage";
+
     static {
         if (LOG.getLevel() == null) {
             LOG.setLevel(Level.WARNING);
@@ -46,6 +50,10 @@ public final class Rmqtt implements AutoCloseable {
 
     private final PlainBroker broker;
     private final DiskJournal journal;
+
+    /** Null without shipped plug-ins. */
+    private final PluginHost pluginHost;
+
     private final Map<String, PlainListener> listeners = new LinkedHashMap<>();
     private final Map<String, InetSocketAddress> addresses = new HashMap<>();
     private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -54,7 +62,9 @@ public final class Rmqtt implements AutoCloseable {
     public static final class Builder {
         private final Map<String, Map<String, Object>> listeners = new LinkedHashMap<>();
         private final List<Object> plugins = new ArrayList<>();
+        private final Map<String, String> shipped = new HashMap<>();
         private Path folder;
+        private Path dataDirectory;
         private int loops = 1;
 
         private Builder() {
@@ -68,7 +78,8 @@ public final class Rmqtt implements AutoCloseable {
 
         /**
          * Adds a listener, or sets keys of one. Unless they say otherwise it has a free port of loopback, lets anybody in whom no
-         * authenticator refuses, and lets messages wait for ever.
+         * authenticator refuses, and lets messages wait for ever. With an {@code rmqtt-auth-*} {@linkplain #plugin plug-in},
+         * {@code allow_anonymous} defaults to false.
          *
          * @param kind {@code tcp}, {@code tls}, {@code ws} or {@code wss}
          * @param keys those of a listener in {@code rmqtt.toml}, such as {@code addr}, {@code cert} or {@code max_inflight}
@@ -80,15 +91,8 @@ public final class Rmqtt implements AutoCloseable {
             listeners
                     .computeIfAbsent(
                             kind,
-                            any -> new HashMap<>(Map.of(
-                                    "kind",
-                                    kind,
-                                    "addr",
-                                    "127.0.0.1:0",
-                                    "allow_anonymous",
-                                    true,
-                                    "message_expiry_interval",
-                                    "0")))
+                            any -> new HashMap<>(
+                                    Map.of("kind", kind, "addr", "127.0.0.1:0", "message_expiry_interval", "0")))
                     .putAll(keys);
             return this;
         }
@@ -99,6 +103,24 @@ public final class Rmqtt implements AutoCloseable {
          */
         public Builder with(Object plugin) {
             plugins.add(Objects.requireNonNull(plugin));
+            return this;
+        }
+
+        /**
+         * Runs a shipped plug-in, which requires the artifact {@code rmqtt-embedded-plugins}. Objects given to {@link #with} are
+         * called before shipped plug-ins.
+         *
+         * @param name for example {@code rmqtt-acl}
+         * @param toml the content of the plug-in's configuration file; empty for its defaults
+         */
+        public Builder plugin(String name, String toml) {
+            shipped.put(Objects.requireNonNull(name), Objects.requireNonNull(toml));
+            return this;
+        }
+
+        /** Where shipped plug-ins store their files. The default is a temporary directory that {@link Rmqtt#close} deletes. */
+        public Builder dataDirectory(Path directory) {
+            dataDirectory = directory;
             return this;
         }
 
@@ -118,16 +140,22 @@ public final class Rmqtt implements AutoCloseable {
          * Returns when clients can connect. Nothing is left running if it throws.
          *
          * @throws IllegalArgumentException if a key or a plug-in is wrong
-         * @throws IllegalStateException if an address cannot be bound or a certificate not be read
+         * @throws IllegalStateException if an address cannot be bound, a certificate cannot be read or a plug-in fails to start
          * @throws UncheckedIOException if the storage cannot be used
          */
         public Rmqtt start() {
+            if (shipped.containsKey(SESSION_STORAGE) && (folder != null || dataDirectory == null)) {
+                throw new IllegalArgumentException(
+                        SESSION_STORAGE + " requires dataDirectory(...), and cannot be combined with storage(...)");
+            }
             return new Rmqtt(this);
         }
     }
 
     private Rmqtt(Builder wanted) {
         Path folder = wanted.folder;
+        pluginHost = wanted.shipped.isEmpty() ? null : loadPluginHost();
+        boolean authenticates = wanted.shipped.keySet().stream().anyMatch(name -> name.startsWith("rmqtt-auth-"));
         broker = new PlainBroker(wanted.loops);
         journal = folder == null
                 ? null
@@ -135,8 +163,16 @@ public final class Rmqtt implements AutoCloseable {
                         () -> new DiskFolder(folder, 0), Runtime.getRuntime().maxMemory() / WAITING_PART, 0);
         try {
             wanted.plugins.forEach(broker::add);
-            ConnectionGate gate = broker.begin(journal);
-            wanted.listeners.forEach((kind, keys) -> {
+            if (journal != null) {
+                broker.recover(journal);
+            }
+            if (pluginHost != null) {
+                pluginHost.start(broker.services(), wanted.shipped, wanted.dataDirectory);
+            }
+            ConnectionGate gate = broker.begin();
+            wanted.listeners.forEach((kind, given) -> {
+                Map<String, Object> keys = new HashMap<>(given);
+                keys.putIfAbsent("allow_anonymous", !authenticates);
                 listeners.put(kind, new PlainListener(kind, keys, broker.loops(), gate));
                 addresses.put(kind, listeners.get(kind).address());
             });
@@ -147,6 +183,13 @@ public final class Rmqtt implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private static PluginHost loadPluginHost() {
+        return ServiceLoader.load(PluginHost.class, Rmqtt.class.getClassLoader())
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(
+                        "shipped plug-ins require org.rmqtt:rmqtt-embedded-plugins on the class path"));
     }
 
     /** Starts one on a free port of loopback. */
@@ -196,7 +239,8 @@ public final class Rmqtt implements AutoCloseable {
     public void close() {
         if (isClosed.compareAndSet(false, true)) {
             try (journal;
-                    broker) {
+                    broker;
+                    pluginHost) {
                 listeners.values().forEach(PlainListener::close);
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);

@@ -131,7 +131,13 @@ class EmbeddedIT {
         assertThatThrownBy(Rmqtt.builder().with("text")::start)
                 .hasMessageContaining("does not implement any plug-in interface");
         assertThatThrownBy(Rmqtt.builder().listener("tcp", Map.of("adr", "x"))::start)
-                .hasMessageContaining("no key adr");
+                .hasMessageContaining("unknown listener key: adr");
+    }
+
+    @Test
+    void aShippedPluginNamesTheArtifactThatItRequires() {
+        assertThatThrownBy(Rmqtt.builder().plugin("rmqtt-acl", "")::start)
+                .hasMessageContaining("rmqtt-embedded-plugins");
     }
 
     @Test

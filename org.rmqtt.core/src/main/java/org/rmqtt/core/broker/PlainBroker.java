@@ -1,6 +1,8 @@
 package org.rmqtt.core.broker;
 
 import java.io.IOException;
+import java.util.Map;
+import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
@@ -9,6 +11,8 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
+import org.rmqtt.core.plugin.EventsHolder;
+import org.rmqtt.core.plugin.HooksHolder;
 
 /** The core without the framework, for a program that has the broker as a library. */
 public final class PlainBroker implements AutoCloseable {
@@ -20,6 +24,7 @@ public final class PlainBroker implements AutoCloseable {
     public PlainBroker(int loopCount) {
         loops = new NettyLoops(loopCount, "nio");
         broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        broker.keptRetained().setWanted(true);
     }
 
     /**
@@ -37,13 +42,24 @@ public final class PlainBroker implements AutoCloseable {
         }
     }
 
-    /** Goes on with what a journal has, unless that is null, and gives the way in for connections. */
-    public ConnectionGate begin(Journal kept) throws IOException {
-        if (kept != null) {
-            broker.keptRetained().setWanted(true);
-            broker.journal().use(kept);
-            journal = kept;
-        }
+    /** The services that the core's components and shipped plug-ins reference, by interface. */
+    public Map<Class<?>, Object> services() {
+        return Map.of(
+                BrokerRuntime.class, runtime(),
+                AccessControl.class, broker.gate().access(),
+                HooksHolder.class, (HooksHolder) broker::hooks,
+                EventsHolder.class, (EventsHolder) broker::events,
+                BrokerHolder.class, (BrokerHolder) () -> broker);
+    }
+
+    /** Recovers the sessions and retained messages of a journal, and persists them there from now on. */
+    public void recover(Journal storage) throws IOException {
+        broker.journal().use(storage);
+        journal = storage;
+    }
+
+    /** Subscribes the feeds that are open, and returns the entry point for connections. */
+    public ConnectionGate begin() {
         broker.feeds().begin();
         return broker.gate();
     }

@@ -63,13 +63,13 @@ public final class Ranked<T> {
     }
 
     synchronized void remove(ServiceReference<T> reference) {
-        removeIf(entry -> entry.reference().equals(reference));
+        removeIf(entry -> reference.equals(entry.reference()));
     }
 
     /** Puts something in the place of a service that goes, which is told when its time is over. */
     synchronized void standIn(ServiceReference<T> reference, Function<CompletionStage<Void>, T> maker) {
         CompletableFuture<Void> over = new CompletableFuture<>();
-        entries.replaceAll(entry -> entry.reference().equals(reference)
+        entries.replaceAll(entry -> reference.equals(entry.reference())
                 ? new Entry<>(reference, new Named<>(entry.service().name(), maker.apply(over)), over)
                 : entry);
         publish();
@@ -91,7 +91,8 @@ public final class Ranked<T> {
     }
 
     synchronized void changed() {
-        entries.sort(Comparator.comparing(Entry<T>::reference).reversed());
+        // appended services have no reference, and stay first
+        entries.sort(Comparator.comparing(Entry<T>::reference, Comparator.nullsFirst(Comparator.reverseOrder())));
         publish();
         version++;
     }
