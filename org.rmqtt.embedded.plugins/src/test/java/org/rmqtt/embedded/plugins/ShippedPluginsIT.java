@@ -255,8 +255,8 @@ class ShippedPluginsIT {
                 "rmqtt-acl | rules = [ | rmqtt-acl:1",
                 "rmqtt-acl | rule = [['deny', 'all']] | rmqtt-acl:1: unknown key rule",
                 "rmqtt-acl | rules = [{ deny = 'all' }] | unknown key rules.0.deny",
-                "rmqtt-acl | rules = [['forbid', 'all']] | rmqtt-acl failed to start",
-                "rmqtt-sys-topic | publish_qos = 3 | publish_qos: it must be an integer from 0 to 2",
+                "rmqtt-acl | rules = [['forbid', 'all']] | rule 1: the permission must be",
+                "rmqtt-sys-topic | publish_qos = 3 | it must be an integer from 0 to 2",
                 "rmqtt-bridge-egress-mqtt | bridges = [{ enable = true, name = 'b' }] | server",
                 "rmqtt-session-storage | \"\" | requires dataDirectory"
             })
