@@ -48,6 +48,7 @@
     <module>org.rmqtt.session.storage</module>
     <module>org.rmqtt.session.storage.redis</module>
     <module>org.rmqtt.message.storage</module>
+    <module>org.rmqtt.sparkplug</module>
     <module>org.rmqtt.sys.topic</module>
     <module>org.rmqtt.opentelemetry</module>
     <module>org.rmqtt.plugin.template</module>
@@ -59,6 +60,7 @@
     <module>org.rmqtt.cluster.raft</module>
     <module>run</module>
     <module>org.rmqtt.embedded</module>
+    <module>org.rmqtt.embedded.plugins</module>
     <module>org.rmqtt.simulator</module>
     <module>org.rmqtt.bench</module>
     <module>org.rmqtt.framework.test</module>

@@ -135,6 +135,12 @@ class EmbeddedIT {
     }
 
     @Test
+    void aShippedPluginNamesTheArtifactThatItRequires() {
+        assertThatThrownBy(Rmqtt.builder().plugin("rmqtt-acl", "")::start)
+                .hasMessageContaining("rmqtt-embedded-plugins");
+    }
+
+    @Test
     void whatIsStoredIsThereForTheNextOneAndOverWebSocketOnTls() throws Exception {
         X509Bundle own = new CertificateBuilder()
                 .subject("CN=localhost")

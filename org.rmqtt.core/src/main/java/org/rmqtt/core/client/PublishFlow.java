@@ -223,6 +223,7 @@ final class PublishFlow {
             Incoming incoming = new Incoming(message, message.qos(), packetId, NOW);
             refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, "more than " + levels + " topic levels");
         } else if (isUntouched(message.topic()) && authorization.isAllowed(message)) {
+            context.counters().add(Counter.PUBLISH_CHECK_ACL);
             accept(message, message.qos(), packetId, NOW);
         } else {
             intercept(new Incoming(message, message.qos(), packetId, NOW));
@@ -331,6 +332,9 @@ final class PublishFlow {
     }
 
     private void authorize(Incoming incoming) {
+        if (!connection.info().isInner()) {
+            context.counters().add(Counter.PUBLISH_CHECK_ACL);
+        }
         Authorization.Request request = request(incoming.message());
         Permission permission = authorization.decide(request, later -> {
             client.release(Hold.ANSWER);

@@ -206,6 +206,9 @@ final class SubscribeFlow {
 
     /** Asks whether the client may subscribe; false if the answer comes later and the flow goes on then. */
     private boolean authorize(Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
+        if (!connection.info().isInner()) {
+            context.counters().add(Counter.SUBSCRIBE_CHECK_ACL);
+        }
         if (TenantBoundary.isClosedTo(client.client(), filter.filter())) {
             authorized(TenantBoundary.CLOSED, pending, place, filter, options);
             return true;
