@@ -4,12 +4,15 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.tenant.Tenant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +29,9 @@ final class BirthCertificates implements AutoCloseable {
     /** Each node reads its own births: they have QoS 0, so a cluster-wide queue would lose them in a failover. */
     private static final FeedSettings BIRTHS = new FeedSettings(
             Sparkplug.NAME,
-            Set.of("spBv1.0/+/NBIRTH/+", "spBv1.0/+/DBIRTH/+/+"),
+            Stream.of("spBv1.0/+/NBIRTH/+", "spBv1.0/+/DBIRTH/+/+")
+                    .flatMap(filter -> Stream.of(filter, Tenant.ROOT + "+/" + filter))
+                    .collect(Collectors.toUnmodifiableSet()),
             Set.of(),
             1024,
             65_536,
@@ -70,13 +75,23 @@ final class BirthCertificates implements AutoCloseable {
     /** [tck-id-conformance-mqtt-aware-nbirth-mqtt-retain], [tck-id-conformance-mqtt-aware-dbirth-mqtt-retain] */
     private Message certificate(Message birth) {
         return new Message(
-                PREFIX + birth.topic(),
+                certificateTopic(birth.topic()),
                 birth.payload(),
                 birth.qos(),
                 true,
                 birth.properties().withExpiry(MessageProperties.NO_EXPIRY),
                 origin,
                 birth.createdMillis());
+    }
+
+    /** The certificate of a tenant's birth belongs to that tenant. */
+    private static String certificateTopic(String birth) {
+        Tenant tenant = Tenant.of(birth);
+        String topic = tenant == null ? PREFIX + birth : tenant.mount(PREFIX + tenant.local(birth));
+        if (topic == null) {
+            throw new IllegalArgumentException("the topic is too long to mount");
+        }
+        return topic;
     }
 
     private CompletableFuture<?> skip(Message birth, String reason) {
