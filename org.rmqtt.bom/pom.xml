@@ -17,6 +17,7 @@
     <dependencies>
       <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded-plugins</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-testkit</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><version>${osgi.annotation.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><version>${osgi.framework.version}</version></dependency>

@@ -34,7 +34,7 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.web.hook</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId><scope>compile</scope></dependency>
-    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.condition</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.condition</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
@@ -45,6 +45,8 @@
 
   <build>
     <plugins>
+      <plugin><artifactId>maven-source-plugin</artifactId></plugin>
+      <plugin><artifactId>maven-javadoc-plugin</artifactId></plugin>
       <!-- otherwise the next build would shade the shaded jar -->
       <plugin><artifactId>maven-jar-plugin</artifactId><configuration><forceCreation>true</forceCreation></configuration></plugin>
       <plugin>
@@ -56,7 +58,6 @@
             <includes>
               <include>org.rmqtt:org.rmqtt.*</include>
               <include>org.osgi:org.osgi.service.cm</include>
-              <include>org.osgi:org.osgi.service.condition</include>
               <include>com.electronwill.night-config:*</include>
               <include>com.google.code.gson:gson</include>
               <include>io.netty:netty-codec-mqtt</include>
@@ -110,6 +111,7 @@
           </additionalClasspathElements>
         </configuration>
       </plugin>
+      <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>
     </plugins>
   </build>
 </project>

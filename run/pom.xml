@@ -53,6 +53,7 @@
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
 
     <!-- the SDK: built before this module, and no part of the server -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded-plugins</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-testkit</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-bom</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
 
@@ -214,6 +215,7 @@
                 <delete dir="${sdk}" defaultexcludes="false"/>
                 <publish module="org.rmqtt.api" artifact="org.rmqtt.api"/>
                 <publish module="org.rmqtt.embedded" artifact="rmqtt-embedded"/>
+                <publish module="org.rmqtt.embedded.plugins" artifact="rmqtt-embedded-plugins"/>
                 <publish module="org.rmqtt.testkit" artifact="rmqtt-testkit"/>
                 <publish module="org.rmqtt.bom" artifact="rmqtt-bom"/>
                 <checksum algorithm="MD5" fileext=".md5"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>

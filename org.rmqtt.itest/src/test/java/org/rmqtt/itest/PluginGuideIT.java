@@ -102,7 +102,7 @@ class PluginGuideIT {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"org.rmqtt.api", "rmqtt-embedded", "rmqtt-testkit", "rmqtt-bom"})
+    @ValueSource(strings = {"org.rmqtt.api", "rmqtt-embedded", "rmqtt-embedded-plugins", "rmqtt-testkit", "rmqtt-bom"})
     void anArtifactHasWhatMavenCentralRequires(String artifact) {
         Path files = BrokerProcess.jar().resolveSibling("sdk/repository/org/rmqtt/" + artifact + "/" + VERSION);
         String name = artifact + "-" + VERSION;
