@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -25,13 +26,17 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.plugin.ClientLimiter;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
 import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
+import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.security.ClientLimits;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.store.RetainStore;
@@ -134,6 +139,63 @@ class PluginServicesTest {
             assertEquals(0, publisher.publish("new/x", "y"));
             assertEquals("new/x=y", wire.receive());
             publisher.close();
+        } finally {
+            registration.unregister();
+        }
+    }
+
+    @Test
+    void aDeliveryInterceptorWithholdsMessagesUntilItIsRemoved() throws Exception {
+        DeliveryInterceptor interceptor = (receiver, message) ->
+                Optional.of(message).filter(any -> !message.topic().equals("guarded/secret"));
+        try (Wire guest = connected("guest");
+                Wire publisher = connected("confider")) {
+            assertEquals(1, guest.subscribe("guarded/#"));
+            ServiceRegistration<DeliveryInterceptor> registration =
+                    Framework.register(DeliveryInterceptor.class, interceptor);
+            try {
+                publisher.publish("guarded/secret", "1");
+                publisher.publish("guarded/open", "2");
+                assertEquals("guarded/open=2", guest.receive());
+            } finally {
+                registration.unregister();
+            }
+            publisher.publish("guarded/secret", "3");
+            assertEquals("guarded/secret=3", guest.receive());
+        }
+    }
+
+    @Test
+    void aLimiterLimitsTheClientsThatItSelects() throws Exception {
+        ClientLimiter limiter = client ->
+                client.clientId().equals("limited") ? ClientLimits.NONE.withMaxSubscriptions(1) : ClientLimits.NONE;
+        ServiceRegistration<ClientLimiter> registration = Framework.register(ClientLimiter.class, limiter);
+        try (Wire limited = connected("limited");
+                Wire unlimited = connected("unlimited")) {
+            assertEquals(List.of(1, 0x97), List.of(limited.subscribe("limit/a"), limited.subscribe("limit/b")));
+            assertEquals(List.of(1, 1), List.of(unlimited.subscribe("limit/a"), unlimited.subscribe("limit/b")));
+        } finally {
+            registration.unregister();
+        }
+    }
+
+    @Test
+    void aStrategySelectsTheMemberOfASharedGroup() throws Exception {
+        SharedSubscriptionStrategy strategy = (message, filter, members) -> members.stream()
+                .map(SharedSubscriptionStrategy.Member::clientId)
+                .toList()
+                .indexOf("chosen");
+        ServiceRegistration<SharedSubscriptionStrategy> registration =
+                Framework.register(SharedSubscriptionStrategy.class, strategy);
+        try (Wire other = connected("passed-over");
+                Wire chosen = connected("chosen");
+                Wire publisher = connected("dispatcher")) {
+            assertEquals(1, other.subscribe("$share/g/jobs"));
+            assertEquals(1, chosen.subscribe("$share/g/jobs"));
+            for (String job : List.of("1", "2", "3")) {
+                publisher.publish("jobs", job);
+                assertEquals("jobs=" + job, chosen.receive());
+            }
         } finally {
             registration.unregister();
         }

@@ -10,8 +10,8 @@ import org.rmqtt.itest.fixture.BrokerProcess;
  *
  * @param bundle the symbolic name of the bundle to update; null for a part of the core
  * @param toml the plug-in's file
- * @param change a line for that file, in which {@code %d} becomes another number in each round and {@code %2$s} alternates between
- *     prefix and suffix; empty if the plug-in has no keys
+ * @param change a line for that file, in which {@code %d} becomes another number in each round, {@code %2$s} alternates between
+ *     prefix and suffix, and {@code %3$b} between true and false; empty if the plug-in has no keys
  */
 record SwapPlan(String bundle, String toml, String change) {
     private static final String FEED = "local.topic_filter = '" + NumberedTraffic.TOPIC + "'\n";
@@ -48,7 +48,9 @@ record SwapPlan(String bundle, String toml, String change) {
         add(plans, "rmqtt-opentelemetry", "endpoint = '" + http + "'\ninterval = '1s'", "timeout = '%dms'");
         add(plans, "rmqtt-session-storage", "", "storage.disk.max_size = '%dMB'");
         add(plans, "rmqtt-session-storage-redis", "", "");
+        add(plans, "rmqtt-sparkplug", "", "replace_death_timestamp = %3$b");
         add(plans, "rmqtt-sys-topic", "publish_interval = '1s'", "message_expiry_interval = '%ds'");
+        add(plans, "rmqtt-tenants", "allow_without_tenant = true", "max_sessions = %d");
         add(
                 plans,
                 "rmqtt-web-hook",
@@ -88,6 +90,6 @@ record SwapPlan(String bundle, String toml, String change) {
     /** The plug-in's file in a round. */
     String file(int round) {
         return "# round " + round + "\n" + toml + "\n"
-                + change.formatted(1000 + round, round % 2 == 0 ? "prefix" : "suffix") + "\n";
+                + change.formatted(1000 + round, round % 2 == 0 ? "prefix" : "suffix", round % 2 == 0) + "\n";
     }
 }
