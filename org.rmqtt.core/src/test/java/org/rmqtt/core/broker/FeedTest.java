@@ -19,9 +19,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -156,30 +154,19 @@ class FeedTest {
 
     @Test
     void theBridgeOfTheManualWorks(@TempDir Path folder) throws Exception {
-        String imports = Stream.of(
-                        "java.io",
-                        "java.nio.file",
-                        "java.util",
-                        "java.util.concurrent",
-                        "java.util.concurrent.locks",
-                        "org.osgi.service.component.annotations",
-                        "org.rmqtt.api.broker",
-                        "org.rmqtt.api.feed",
-                        "org.rmqtt.api.mqtt",
-                        "static java.nio.file.StandardOpenOption")
-                .map("import %s.*;"::formatted)
-                .collect(Collectors.joining());
         String code = Files.readString(Path.of("../docs/plugins.md"))
                 .split("A bridge in thirty lines")[1]
                 .split("```(java)?")[1];
-        Path source = Files.writeString(folder.resolve("FileBridge.java"), imports + code);
-        assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, "-proc:none", source.toString()))
+        Path source = Files.writeString(folder.resolve("FileBridge.java"), code);
+        assertThat(ToolProvider.getSystemJavaCompiler()
+                        .run(null, null, null, "-proc:none", "-d", folder.toString(), source.toString()))
                 .isZero();
         Path file = folder.resolve("alarms");
         try (URLClassLoader loader = new URLClassLoader(
                 new URL[] {folder.toUri().toURL()}, getClass().getClassLoader())) {
-            Object bridge =
-                    loader.loadClass("FileBridge").getConstructors()[0].newInstance(node(), Map.of("file", file));
+            Object bridge = loader.loadClass("com.example.payloadlimit.FileBridge")
+                    .getConstructors()[0]
+                    .newInstance(node(), Map.of("file", file));
             until(
                     "it has subscribed",
                     () -> await(node().publish(message(0, QoS.AT_LEAST_ONCE).withTopic("alarms/fire"))));
