@@ -121,7 +121,7 @@ class ShellIT {
         for (String bundle : List.of(name, number)) {
             Answer answer = shell(
                     directory.resolve("data"),
-                    "stop B\nlb -s N\nstart -t B\nlb -s N\nstop B\nlb -s N\nstart B\nupdate B\nlb -s N\n"
+                    "stop B\nlb -s N\nstart -t B\nlb -s N\nstop B\nlb -s N\nstart B\nupdate B\nrefresh\nrefresh B\nlb -s N\n"
                             .replace("B", bundle)
                             .replace("N", name));
             assertThat(answer.code()).as(answer.text()).isZero();

@@ -34,6 +34,7 @@ final class ShellHelp {
               trace topic FILTER...             logs the messages and subscriptions of these topics
               trace off                         stops all tracing
               backup DIR                        copies the session store to a directory
+              refresh                           restarts the bundles that use an updated bundle
 
             Options, before or after a command: --json prints JSON, --local queries only this node.
             "help all" also lists the commands of Felix and of plug-ins; it requires a running node.
