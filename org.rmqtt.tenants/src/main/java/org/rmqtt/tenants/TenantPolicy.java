@@ -5,11 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import org.rmqtt.api.config.Settings;
-import org.rmqtt.api.config.ValueType;
+import java.util.function.Function;
+import org.rmqtt.api.config.InvalidSettingException;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.ClientLimits;
@@ -20,27 +19,39 @@ import org.rmqtt.api.tenant.TenantQuota;
 /** What one version of the settings decides about clients. Immutable. */
 final class TenantPolicy {
     static final String PID = "org.rmqtt.tenants";
+    static final String NO_SOURCE = "no source of tenants is configured; set attribute, certificate_field,"
+            + " username_separator or the listeners of a tenant";
 
-    private static final Settings SETTINGS = new Settings(PID);
-    private static final Pattern ENTRY_KEY = Pattern.compile("(tenants\\.\\d+)\\.(.+)");
-    private static final String LIMITS = "client_limits.";
+    private static final String LIMITS = "client_limits";
 
-    private final TenantsConfig config;
+    private final String attribute;
+    private final String certificateField;
+    private final String separator;
+    private final boolean allowsWithoutTenant;
     private final TenantQuota defaultQuota;
     private final ClientLimits defaultLimits;
     private final Map<String, TenantDecision.Member> listed = new HashMap<>();
     private final Map<String, String> byListener = new HashMap<>();
 
-    /** Reads the settings; an {@link IllegalArgumentException} says which one is invalid. */
-    TenantPolicy(Map<String, Object> properties) {
-        config = SETTINGS.as(TenantsConfig.class, properties);
-        defaultQuota = quota(config);
-        defaultLimits = limits("", properties);
-        entries(properties).forEach((path, entry) -> add(path, entry, properties));
-        if (!hasSource() && !config.allow__without__tenant()) {
-            throw new IllegalArgumentException("no source of tenants is configured; set attribute, certificate_field,"
-                    + " username_separator or the listeners of a tenant");
+    /** Throws an {@link InvalidSettingException} that names the invalid key. */
+    TenantPolicy(Table settings) {
+        attribute = settings.text("attribute");
+        certificateField = settings.text("certificate_field");
+        separator = settings.text("username_separator");
+        allowsWithoutTenant = settings.flag("allow_without_tenant");
+        defaultQuota = quota(settings::number);
+        defaultLimits = limits(settings);
+        settings.tables("tenants").forEach(tenant -> add(tenant, settings));
+    }
+
+    /** The policy of a running plug-in; an {@link IllegalArgumentException} says why there is none. */
+    static TenantPolicy of(Map<String, Object> properties) {
+        TenantPolicy policy = new TenantPolicy(
+                KeySchema.of(TenantsConfig.class).read(properties).usable());
+        if (policy.lacksSource()) {
+            throw new IllegalArgumentException(NO_SOURCE);
         }
+        return policy;
     }
 
     /** Whether settings, valid or not, have a key that assigns tenants. */
@@ -51,63 +62,49 @@ final class TenantPolicy {
                         entry -> entry.getKey().matches("attribute|certificate_field|username_separator|tenants\\..+"));
     }
 
-    private static Map<String, Map<String, Object>> entries(Map<String, Object> properties) {
-        Map<String, Map<String, Object>> entries = new TreeMap<>();
-        properties.forEach((key, value) -> {
-            Matcher parts = ENTRY_KEY.matcher(key);
-            if (parts.matches()) {
-                entries.computeIfAbsent(parts.group(1), any -> new HashMap<>()).put(parts.group(2), value);
-            }
-        });
-        return entries;
-    }
-
-    private void add(String path, Map<String, Object> entry, Map<String, Object> defaults) {
-        String name = entry.getOrDefault("name", "").toString();
-        Map<String, Object> merged = new HashMap<>(defaults);
-        merged.putAll(entry);
-        TenantDecision.Member member = new TenantDecision.Member(
-                SETTINGS.read(path + ".name", name, () -> new Tenant(name)),
-                quota(SETTINGS.as(TenantsConfig.class, merged)),
-                limits(path + ".", entry).orElse(defaultLimits));
-        if (listed.put(name, member) != null) {
-            throw SETTINGS.bad(path + ".name", name, "this tenant is listed twice");
+    private void add(Table entry, Table defaults) {
+        Tenant tenant = entry.read("name", Tenant::new);
+        TenantQuota quota = quota(key -> (entry.has(key) ? entry : defaults).number(key));
+        if (listed.put(
+                        tenant.name(),
+                        new TenantDecision.Member(tenant, quota, limits(entry).orElse(defaultLimits)))
+                != null) {
+            throw entry.invalid("name", "this tenant is listed twice");
         }
-        for (String listener : (String[]) new ValueType.Texts().convert(entry.getOrDefault("listeners", ""))) {
+        for (String listener : entry.texts("listeners")) {
             if (!listener.matches("(?:tcp|tls|ws|wss|quic)\\..+")) {
-                throw SETTINGS.bad(
-                        path + ".listeners", listener, "expected a listener's kind and name, such as tcp.external");
+                throw entry.invalid("listeners", "expected a listener's kind and name, such as tcp.external");
             }
-            if (byListener.put(listener, name) != null) {
-                throw SETTINGS.bad(path + ".listeners", listener, "this listener is listed twice");
+            if (byListener.put(listener, tenant.name()) != null) {
+                throw entry.invalid("listeners", listener + " is listed twice");
             }
         }
     }
 
-    private static TenantQuota quota(TenantsConfig keys) {
+    private static TenantQuota quota(Function<String, Integer> keys) {
         return new TenantQuota(
-                keys.max__sessions(), keys.max__retained__messages(), keys.max__publishes__per__second());
+                keys.apply("max_sessions"),
+                keys.apply("max_retained_messages"),
+                keys.apply("max_publishes_per_second"));
     }
 
-    private static ClientLimits limits(String path, Map<String, Object> keys) {
-        return keys.entrySet().stream()
-                .filter(entry -> entry.getKey().startsWith(LIMITS))
-                .map(entry -> SETTINGS.read(
-                        path + entry.getKey(),
-                        entry.getValue(),
-                        () -> ClientLimits.parse(Map.of(entry.getKey().substring(LIMITS.length()), entry.getValue()))))
+    private static ClientLimits limits(Table table) {
+        return table.below(LIMITS).keySet().stream()
+                .map(key -> table.read(LIMITS + "." + key, value -> ClientLimits.parse(Map.of(key, value))))
                 .reduce(ClientLimits.NONE, ClientLimits::orElse);
     }
 
+    /** Whether clients need a tenant, but nothing assigns one. */
+    boolean lacksSource() {
+        return !hasSource() && !allowsWithoutTenant;
+    }
+
     boolean hasSource() {
-        return !byListener.isEmpty()
-                || !config.attribute().isEmpty()
-                || usesCertificates()
-                || !config.username__separator().isEmpty();
+        return !byListener.isEmpty() || !attribute.isEmpty() || usesCertificates() || !separator.isEmpty();
     }
 
     private boolean usesCertificates() {
-        return !config.certificate__field().equals("none");
+        return !certificateField.equals("none");
     }
 
     /** All sources that name a tenant must agree, so that no source can override another one. */
@@ -117,11 +114,11 @@ final class TenantPolicy {
         if (ofListener != null) {
             names.add(ofListener);
         }
-        if (!config.attribute().isEmpty()) {
-            names.addAll(client.grant().values(config.attribute()));
+        if (!attribute.isEmpty()) {
+            names.addAll(client.grant().values(attribute));
         }
         if (usesCertificates() && client.connection().certificate() != null) {
-            names.addAll(Subjects.values(client.connection().certificate().subjectDn(), config.certificate__field()));
+            names.addAll(Subjects.values(client.connection().certificate().subjectDn(), certificateField));
         }
         String ofUser = suffixOf(client.username());
         if (ofUser != null && isVerified(client, isAuthenticated)) {
@@ -130,7 +127,7 @@ final class TenantPolicy {
             return refusal("the user name names a tenant, but is not authenticated");
         }
         if (names.isEmpty()) {
-            return client.superuser() || config.allow__without__tenant()
+            return client.superuser() || allowsWithoutTenant
                     ? TenantDecision.NONE
                     : refusal("the client has no tenant");
         }
@@ -138,7 +135,6 @@ final class TenantPolicy {
     }
 
     private String suffixOf(String username) {
-        String separator = config.username__separator();
         int start = username == null || separator.isEmpty() ? -1 : username.lastIndexOf(separator);
         return start < 0 ? null : username.substring(start + separator.length());
     }

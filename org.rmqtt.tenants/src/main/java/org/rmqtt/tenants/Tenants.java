@@ -40,7 +40,7 @@ public final class Tenants implements TenantResolver {
     void modified(Map<String, Object> properties) {
         namesSource = TenantPolicy.namesSource(properties);
         services.configure(() -> {
-            policy = new TenantPolicy(properties);
+            policy = TenantPolicy.of(properties);
             return Integer.MAX_VALUE;
         });
     }

@@ -10,17 +10,40 @@ import org.rmqtt.api.config.Takes;
         name = "RMQTT tenants",
         description = "Changes take effect immediately, also for connected clients.")
 @MoreKeys(
-        families = {
-            @MoreKeys.Key(name = "client_limits\\..+", takes = @Takes(change = "new connections")),
-            // a list without tables is a key of its own
-            @MoreKeys.Key(name = "tenants", type = String[].class),
-            @MoreKeys.Key(name = "tenants\\.\\d+\\.name"),
-            @MoreKeys.Key(name = "tenants\\.\\d+\\.listeners", type = String[].class),
+        checks = TenantsCheck.class,
+        keys = {
             @MoreKeys.Key(
-                    name = "tenants\\.\\d+\\.(max_sessions|max_retained_messages|max_publishes_per_second)",
+                    name = "client_limits.*",
+                    takes = @Takes(change = "new connections"),
+                    description = "A limit for each client of every tenant, such as `client_limits.max_inflight`."),
+            @MoreKeys.Key(
+                    name = "tenants.#.name",
+                    required = true,
+                    description =
+                            "The tenant's name. Only a tenant with its own listeners, quotas or limits needs a table."),
+            @MoreKeys.Key(
+                    name = "tenants.#.listeners",
+                    type = String[].class,
+                    description = "The listeners whose clients belong to this tenant, such as `tcp.acme`."),
+            @MoreKeys.Key(
+                    name = "tenants.#.max_sessions",
                     type = int.class,
-                    takes = @Takes(from = "0")),
-            @MoreKeys.Key(name = "tenants\\.\\d+\\.client_limits\\..+", takes = @Takes(change = "new connections"))
+                    takes = @Takes(from = "0"),
+                    description = "Overrides `max_sessions` for this tenant."),
+            @MoreKeys.Key(
+                    name = "tenants.#.max_retained_messages",
+                    type = int.class,
+                    takes = @Takes(from = "0"),
+                    description = "Overrides `max_retained_messages` for this tenant."),
+            @MoreKeys.Key(
+                    name = "tenants.#.max_publishes_per_second",
+                    type = int.class,
+                    takes = @Takes(from = "0"),
+                    description = "Overrides `max_publishes_per_second` for this tenant."),
+            @MoreKeys.Key(
+                    name = "tenants.#.client_limits.*",
+                    takes = @Takes(change = "new connections"),
+                    description = "Overrides a key of `client_limits` for this tenant.")
         })
 @interface TenantsConfig {
     @AttributeDefinition(

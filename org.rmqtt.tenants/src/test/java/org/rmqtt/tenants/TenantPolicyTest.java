@@ -77,7 +77,7 @@ class TenantPolicyTest {
         Map<String, String> claims = claim == null ? Map.of() : Map.of(claim.split("=")[0], claim.split("=")[1]);
 
         TenantDecision decision =
-                new TenantPolicy(SETTINGS).resolve(client(listener, user, subject, claims), isAuthenticated);
+                TenantPolicy.of(SETTINGS).resolve(client(listener, user, subject, claims), isAuthenticated);
 
         assertThat(
                         decision instanceof TenantDecision.Member member
@@ -88,7 +88,7 @@ class TenantPolicyTest {
 
     @Test
     void aListedTenantInheritsWhatItDoesNotSet() {
-        assertThat(new TenantPolicy(SETTINGS).resolve(client("tcp.acme", null, null, Map.of()), false))
+        assertThat(TenantPolicy.of(SETTINGS).resolve(client("tcp.acme", null, null, Map.of()), false))
                 .isEqualTo(new TenantDecision.Member(
                         new Tenant("acme"),
                         new TenantQuota(4, 2, 0),
@@ -98,7 +98,7 @@ class TenantPolicyTest {
     @ParameterizedTest
     @CsvSource({
         "tenants.1.name, acme, listed twice",
-        "tenants.1.max_sessions, 1, tenants.1.name",
+        "tenants.1.max_sessions, 1, tenants.1 requires name",
         "tenants.0.listeners, acme, such as tcp.external",
         "tenants.0.client_limits.max_inflight, 0, tenants.0.client_limits.max_inflight = 0",
         "client_limits.queue, 1, unknown limit"
@@ -108,7 +108,7 @@ class TenantPolicyTest {
         settings.put(key, value);
 
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> new TenantPolicy(settings))
+                .isThrownBy(() -> TenantPolicy.of(settings))
                 .withMessageContaining(message);
     }
 }

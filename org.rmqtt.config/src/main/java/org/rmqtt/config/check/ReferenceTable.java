@@ -41,6 +41,8 @@ public final class ReferenceTable {
                                     key.isRequired() ? "required" : "none",
                                     "allowed values",
                                     allowed(key.type()),
+                                    "description",
+                                    key.description(),
                                     "change",
                                     "live")),
                             new ArrayList<>()));

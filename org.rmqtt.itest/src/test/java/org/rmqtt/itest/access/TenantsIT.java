@@ -486,6 +486,8 @@ class TenantsIT {
             sender.publish("x", 1, "updated");
             assertThat(next(own)).isEqualTo("x=updated");
 
+            node.plugin(PLUGIN, "attribute = 'tenant'\n[[tenants]]\nname = 'a/b'");
+            node.awaitLine(line -> line.contains(PLUGIN + ".toml:3: tenants.0.name = a/b: a tenant's name must"));
             node.plugin(PLUGIN, "max_sessions = 100");
             node.awaitLine(line -> line.contains("previous settings remain in effect: no source of tenants"));
             own.disconnect();
