@@ -35,6 +35,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
+import org.apache.ratis.util.JavaUtils;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
@@ -383,5 +384,7 @@ public final class RaftNode implements AutoCloseable {
             LOG.warn("Raft server did not shut down cleanly: {}", e.toString());
         }
         machine.release();
+        // Ratis outlives this bundle, and its cache would pin the class loader of each revision
+        JavaUtils.CLASS_SIMPLE_NAMES.clear();
     }
 }
