@@ -24,7 +24,7 @@ record Footprint(Map<String, Integer> counts) {
      * counted. The others are pools that create their threads on demand; Ratis has eight timers, which never stop.
      */
     private static final Pattern BOUNDED = Pattern.compile(
-            "loader .*DelegatingClassLoader|thread (C. CompilerThread|qtp|rmqtt-events|rmqtt-timer|timerN).*");
+            "loader .*DelegatingClassLoader|thread (C. CompilerThread|CM Event Dispatcher|qtp|rmqtt-events|rmqtt-timer|timerN).*");
 
     static Footprint of(BrokerProcess broker) throws IOException, InterruptedException {
         jcmd(broker, "GC.run");
@@ -38,7 +38,7 @@ record Footprint(Map<String, Integer> counts) {
         return new Footprint(counts);
     }
 
-    private static String jcmd(BrokerProcess broker, String command) throws IOException, InterruptedException {
+    static String jcmd(BrokerProcess broker, String command) throws IOException, InterruptedException {
         String jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd").toString();
         return Tools.run(broker.directory(), jcmd, Long.toString(broker.pid()), command);
     }

@@ -1,5 +1,6 @@
 package org.rmqtt.itest.swap;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
@@ -10,6 +11,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,10 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.test.support.Await;
 
 /**
  * Plug-ins are started, reconfigured, updated and stopped under numbered QoS 1 traffic. No message is lost, no client is disconnected,
- * and no class loader or thread is left. The baseline is taken after a first round, which loads the libraries that plug-ins share.
+ * and no class loader or thread is left. The baseline is taken after a warm-up, which loads the libraries that plug-ins share.
  */
 @Tag("soak")
 class SwapIT {
@@ -31,6 +34,15 @@ class SwapIT {
     private static final int CLUSTER_CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
     private static final String API = "rmqtt-http-api";
     private static final String RAFT = "org.rmqtt.cluster.raft";
+
+    /** Static fields of libraries hold up to two revisions for good: the first, in a stack trace, and the last to use a JDK cache. */
+    private static final int WARM_UP = 2;
+
+    /** A file for a heap dump after the last cycle, to find what holds a class loader. */
+    private static final String HEAP_DUMP = System.getProperty("rmqtt.swap.heap.dump");
+
+    /** The end of a shell response: EOT and the exit code. */
+    private static final String SUCCESS = "\4" + "0";
 
     /** A class loader that only soft references hold is no leak. */
     private static final String CLEARS_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";
@@ -72,7 +84,12 @@ class SwapIT {
                         files.resolve(plan.getKey() + ".toml"), plan.getValue().file(0));
             }
         }
+        Path jars = Files.createDirectory(directory.resolve("jars"));
+        for (String bundle : List.of("org.rmqtt.auth.ldap", "org.rmqtt.auth.sql", "org.rmqtt.bridge.pulsar")) {
+            Files.copy(BrokerProcess.bundle(bundle), jars.resolve(bundle + ".jar"));
+        }
         return BrokerProcess.in(directory.resolve("node"))
+                .arguments("--plugins-dir", jars.toString())
                 .key("plugins.default_startups", "['" + API + "']")
                 .jvm(CLEARS_SOFT_REFERENCES, "-Xmx512m")
                 .start();
@@ -83,16 +100,18 @@ class SwapIT {
         List<String> names = api.get("/plugins/1").json().getAsJsonArray().asList().stream()
                 .map(plugin -> plugin.getAsJsonObject().get("name").getAsString())
                 .toList();
-        assertThat(plans.keySet()).as("the plug-ins that SwapPlan configures").containsAll(names);
-        for (String name : names) {
-            cycle(name, plans.get(name), 1);
+        assertThat(plans.keySet()).as("the plug-ins that SwapPlan configures").hasSameElementsAs(names);
+        for (int round = 1; round <= WARM_UP; round++) {
+            for (String name : names) {
+                cycle(name, plans.get(name), round);
+            }
         }
         Footprint before = baseline(broker);
         // whole rounds, because a refresh also discards the class loaders of stopped plug-ins
         int rounds = (CYCLES + names.size() - 1) / names.size();
         for (int round = 0; round < rounds; round++) {
             for (String name : names) {
-                cycle(name, plans.get(name), 2 + round);
+                cycle(name, plans.get(name), WARM_UP + 1 + round);
             }
         }
         verify(broker, before, traffic, rounds * names.size());
@@ -112,7 +131,8 @@ class SwapIT {
         }
         if (plan.bundle() != null) {
             // as File Install does: until a refresh, the bundles that import from it hold on to its old revision
-            shell(broker, "update " + plan.bundle() + "\nrefresh");
+            shell(broker, "update " + plan.bundle());
+            shell(broker, "refresh");
             awaitState(name, "ACTIVE");
             traffic.awaitProgress("updating " + name);
         }
@@ -155,7 +175,9 @@ class SwapIT {
                 NumberedTraffic numbers = new NumberedTraffic(nodes.port(1))) {
             nodes.startPlugin(2);
             nodes.startPlugin(3);
-            raftCycle(nodes, numbers);
+            for (int cycle = 0; cycle < WARM_UP; cycle++) {
+                raftCycle(nodes, numbers);
+            }
             Footprint before = baseline(nodes.node(1));
             for (int cycle = 0; cycle < CLUSTER_CYCLES; cycle++) {
                 raftCycle(nodes, numbers);
@@ -191,14 +213,24 @@ class SwapIT {
     private static void verify(BrokerProcess node, Footprint before, NumberedTraffic numbers, int cycles)
             throws Exception {
         int messages = numbers.finish();
+        if (HEAP_DUMP != null) {
+            Footprint.jcmd(node, "GC.heap_dump " + HEAP_DUMP);
+        }
         // idle threads time out, and Java's HTTP client stops its thread only after it has been collected
         until("no class loader or thread is left", () -> Footprint.of(node).leaksSince(before), Map::isEmpty);
         System.out.println(cycles + " cycles, " + messages + " messages, bounded growth: "
                 + Footprint.of(node).growthSince(before));
     }
 
-    private static void shell(BrokerProcess node, String command) throws Exception {
-        node.command(command, "shell", "--data-dir", "data");
+    /** Speaks the protocol of {@code rmqttd shell}, whose JVM would take longer to start than a cycle takes. */
+    private static void shell(BrokerProcess node, String command) throws IOException {
+        List<String> portAndToken = Files.readAllLines(node.directory().resolve("data/shell"));
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(portAndToken.get(0)))) {
+            socket.setSoTimeout((int) Await.TIMEOUT.toMillis());
+            socket.getOutputStream().write((portAndToken.get(1) + "\n" + command + "\n").getBytes(UTF_8));
+            socket.shutdownOutput();
+            assertThat(socket.getInputStream()).asString(UTF_8).as(command).endsWith(SUCCESS);
+        }
     }
 
     /** Accepts every request, and stores none. */

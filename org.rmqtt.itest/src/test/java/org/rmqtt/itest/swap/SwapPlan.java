@@ -16,6 +16,9 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 record SwapPlan(String bundle, String toml, String change) {
     private static final String FEED = "local.topic_filter = '" + NumberedTraffic.TOPIC + "'\n";
 
+    /** The queue of a stopped bridge keeps growing, and would fill the storage quota. */
+    private static final String QUEUE = "queue.max_messages = 20000\n";
+
     /**
      * The plans by plug-in name.
      *
@@ -40,6 +43,13 @@ record SwapPlan(String bundle, String toml, String change) {
         add(plans, "rmqtt-auth-file", "", "priority = %d");
         add(plans, "rmqtt-auth-http", "http_auth_req.url = '" + http + "'", "priority = %d");
         add(plans, "rmqtt-auth-jwt", "hmac_secret = '" + "s".repeat(32) + "'", "priority = %d");
+        add(plans, "rmqtt-auth-ldap", "url = 'ldap://" + dead + "'\nbase_dn = 'dc=soak'", "priority = %d");
+        add(
+                plans,
+                "rmqtt-auth-sql",
+                "url = 'jdbc:postgresql://" + dead
+                        + "/soak'\nauth_query = 'select password_hash from users where name = ${username}'",
+                "priority = %d");
         add(plans, "rmqtt-ban", "", "ban_time = '%ds'");
         add(plans, "rmqtt-cluster-broadcast", node, "queue.max_messages = %d000");
         add(plans, "rmqtt-cluster-raft", raft, "raft.snapshot_entries = %d000");
@@ -66,6 +76,12 @@ record SwapPlan(String bundle, String toml, String change) {
                 "remote.topic = 'in'\nremote.group_id = 'soak'\nlocal.topic = 'in/%d'");
         bridge(plans, "egress-nats", "servers = 'nats://" + dead + "'", FEED + "remote.topic = 'out%d'");
         bridge(plans, "ingress-nats", "servers = 'nats://" + dead + "'", "remote.topic = 'in'\nlocal.topic = 'in/%d'");
+        bridge(plans, "egress-pulsar", "servers = 'pulsar://" + dead + "'", FEED + "remote.topic = 'out%d'");
+        bridge(
+                plans,
+                "ingress-pulsar",
+                "servers = 'pulsar://" + dead + "'",
+                "remote.topic = 'in'\nremote.subscription = 'soak'\nlocal.topic = 'in/%d'");
         bridge(
                 plans,
                 "egress-reductstore",
@@ -83,7 +99,8 @@ record SwapPlan(String bundle, String toml, String change) {
                 "rmqtt-bridge-" + kind,
                 new SwapPlan(
                         "org.rmqtt.bridge." + kind.substring(kind.indexOf('-') + 1),
-                        "[[bridges]]\nenable = true\nname = 'soak'\n" + server + "\n[[bridges.entries]]",
+                        "[[bridges]]\nenable = true\nname = 'soak'\n" + (kind.startsWith("egress") ? QUEUE : "")
+                                + server + "\n[[bridges.entries]]",
                         entry));
     }
 
