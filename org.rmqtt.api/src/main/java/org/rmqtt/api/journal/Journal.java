@@ -61,7 +61,7 @@ public interface Journal {
      */
     void read(long[] numbers, Visitor visitor, Runnable done);
 
-    /** Whether there is room for more. Without, nothing should be accepted from publishers that would have to be kept. */
+    /** Whether there is room for more. Without room, publishers are paused; if there is {@link #trouble}, MQTT 5.0 messages are rejected. */
     boolean hasRoom();
 
     /** Why there is no room, or why nothing can be written, in words for operators; empty if all is well. Any thread. */

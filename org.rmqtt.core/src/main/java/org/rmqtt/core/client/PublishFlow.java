@@ -378,7 +378,7 @@ final class PublishFlow {
             return;
         }
         if (qos != QoS.AT_MOST_ONCE && !persistence.hasRoom()) {
-            if (v5) {
+            if (v5 && persistence.isUnwritable()) {
                 refuse(
                         new Incoming(message, qos, packetId, delaySeconds),
                         ReasonCode.QUOTA_EXCEEDED,

@@ -184,6 +184,11 @@ public final class PersistenceTracker {
         return journal.node().loops() == 0 || journal.node().hasRoom();
     }
 
+    /** Whether the storage is full or has failed. */
+    public boolean isUnwritable() {
+        return journal.node().isUnwritable();
+    }
+
     /**
      * A publisher waits until what was written for its message is kept, too.
      *

@@ -139,6 +139,11 @@ public final class JournalAttachment implements Journal {
         return journal.hasRoom();
     }
 
+    /** Whether the storage is full or has failed. A journal that only has a write backlog regains room by itself. */
+    public boolean isUnwritable() {
+        return !hasRoom() && !trouble().isEmpty();
+    }
+
     @Override
     public String trouble() {
         return journal.trouble();

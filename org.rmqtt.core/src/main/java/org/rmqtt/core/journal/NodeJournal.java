@@ -90,6 +90,12 @@ public final class NodeJournal {
         return current == null || current.hasRoom();
     }
 
+    /** See {@link JournalAttachment#isUnwritable}. */
+    public boolean isUnwritable() {
+        JournalAttachment current = journal;
+        return current != null && current.isUnwritable();
+    }
+
     /** Notes that a loop has persistent sessions; that is never reset. */
     void hasSessions(int loop) {
         long bit = 1L << loop;

@@ -46,7 +46,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     private Map<String, Kept> known = Map.of();
 
     /** Null while there is none. */
-    private volatile Journal journal;
+    private volatile JournalAttachment journal;
 
     /** Null while the node has a place in a cluster. */
     private BrokerState state;
@@ -148,7 +148,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         });
     }
 
-    private void start(Journal newJournal, BrokerState alone) {
+    private void start(JournalAttachment newJournal, BrokerState alone) {
         if (journal != newJournal) {
             journal = newJournal;
             forget();
@@ -265,7 +265,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
             write(kept, client);
         }
         // a client that is to make room by connecting does not wait for that room
-        isPromise |= client.will() != null && journal.hasRoom();
+        isPromise |= client.will() != null && !journal.isUnwritable();
     }
 
     /** A session that ends with its connection and has no will leaves nothing behind. */
@@ -357,7 +357,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
             count(kept, false);
             drop(kept);
             // a client that is to make room by coming back does not wait for that room
-            isPromise = why == Removal.CLEAN_START && kept.isSession && journal.hasRoom();
+            isPromise = why == Removal.CLEAN_START && kept.isSession && !journal.isUnwritable();
         }
     }
 

@@ -72,6 +72,7 @@ final class TestClient {
     private int lastId;
     private boolean isDeaf;
     private boolean isClean;
+    private MqttVersion version = MqttVersion.V3_1_1;
     private Will will;
     private Line line;
 
@@ -86,6 +87,13 @@ final class TestClient {
     static TestClient clean(String id) {
         TestClient client = new TestClient(id);
         client.isClean = true;
+        return client;
+    }
+
+    /** The same with MQTT 5.0. */
+    static TestClient cleanV5(String id) {
+        TestClient client = clean(id);
+        client.version = MqttVersion.V5;
         return client;
     }
 
@@ -116,7 +124,7 @@ final class TestClient {
         isDeaf = false;
         loop.execute(() -> {
             fresh.handler = broker.gate().open(fresh);
-            fresh.handler.onPacket(new Connect(MqttVersion.V3_1_1, id, isClean, 0, null, null, will, PropertySet.NONE));
+            fresh.handler.onPacket(new Connect(version, id, isClean, 0, null, null, will, PropertySet.NONE));
         });
         return fresh.connected;
     }
@@ -232,7 +240,10 @@ final class TestClient {
         } else if (packet instanceof SubAck) {
             from.subscribed.complete(null);
         } else if (packet instanceof PubAck ack) {
-            acknowledged.add(underWay.remove(ack.packetId()).text());
+            Sent sent = underWay.remove(ack.packetId());
+            if (!ack.reason().isError()) {
+                acknowledged.add(sent.text());
+            }
         } else if (packet instanceof PubRec rec) {
             Sent sent = underWay.get(rec.packetId());
             if (!sent.released()) {

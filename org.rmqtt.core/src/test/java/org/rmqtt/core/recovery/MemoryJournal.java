@@ -25,6 +25,7 @@ public final class MemoryJournal implements Journal {
     private final List<Runnable> waiting = new ArrayList<>();
     private boolean cleared;
     private boolean room = true;
+    private boolean hasBacklog;
     private long last;
     private int held;
     private long losses;
@@ -117,7 +118,17 @@ public final class MemoryJournal implements Journal {
 
     @Override
     public synchronized boolean hasRoom() {
-        return room;
+        return room && !hasBacklog;
+    }
+
+    @Override
+    public synchronized String trouble() {
+        return room ? "" : "the disk is full";
+    }
+
+    /** Whether too much is queued for a disk that works. */
+    public synchronized void setBacklog(boolean backlog) {
+        hasBacklog = backlog;
     }
 
     @Override
