@@ -23,6 +23,7 @@ const bodies = {
   test_bridge_settings: { plugin: "rmqtt-bridge-egress-mqtt", bridge: { server: new URL(url).host, connect_timeout: "500ms" } },
   set_leader: { node_id: 1 },
   set_cluster_node: { grpc_addr: "127.0.0.1:1", raft_addr: "127.0.0.1:2" },
+  start_rebalancing: { node_id: 1 },
   give_up_nodes: { nodes: [2] },
 };
 const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|_jar$/;

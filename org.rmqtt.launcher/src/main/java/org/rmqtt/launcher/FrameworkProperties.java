@@ -1,5 +1,6 @@
 package org.rmqtt.launcher;
 
+import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.launcher.startup.BundleStore;
@@ -11,7 +12,7 @@ final class FrameworkProperties {
 
     private FrameworkProperties() {}
 
-    static Map<String, String> of(CommandLineOptions options, NodeDirectories directories) {
+    static Map<String, String> of(CommandLineOptions options, NodeDirectories directories) throws IOException {
         Map<String, String> properties = new HashMap<>();
         properties.put(
                 "org.osgi.framework.storage", directories.frameworkCache().toString());
@@ -32,7 +33,7 @@ final class FrameworkProperties {
         if (directories.configFile() != null) {
             properties.put("rmqtt.config.file", directories.configFile().toString());
         }
-        options.overrides().forEach((key, value) -> properties.put(OVERRIDE_PREFIX + key, value));
+        directories.overrides(options).forEach((key, value) -> properties.put(OVERRIDE_PREFIX + key, value));
         return properties;
     }
 

@@ -3,6 +3,7 @@ package org.rmqtt.launcher;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.config.toml.FileText;
@@ -53,6 +54,18 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
 
     /** The node id must be known before the configuration is read for good, since the data folder is named after it. */
     private static String nodeId(CommandLineOptions options, Path config) throws IOException {
+        String id = configuredId(options, config, false);
+        if (id == null) {
+            return "1";
+        }
+        if (!id.equals(AutomaticNodeId.AUTO) && !id.matches("[1-9][0-9]{0,9}")) {
+            throw new IOException("node.id = " + id + " is out of range: expected 1 to 2147483647");
+        }
+        return id;
+    }
+
+    /** Null if it is not set. With {@code onlyAuto}, a file that cannot say {@code auto} is not parsed, which shortens the start. */
+    private static String configuredId(CommandLineOptions options, Path config, boolean onlyAuto) throws IOException {
         String id = options.overrides().get("node.id");
         if (id == null) {
             id = System.getenv().entrySet().stream()
@@ -63,6 +76,9 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
         }
         if (id == null && config != null) {
             String text = FileText.of(Files.readAllBytes(config)).text();
+            if (onlyAuto && !text.matches("(?s).*[\"']auto[\"'].*")) {
+                return null;
+            }
             try {
                 Object value = TomlFile.parse(config.toString(), text).values().get("node.id");
                 id = value == null ? null : value.toString();
@@ -70,13 +86,16 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
                 throw new IOException(e.getMessage(), e);
             }
         }
-        if (id == null) {
-            return "1";
-        }
-        if (!id.matches("[1-9][0-9]{0,9}")) {
-            throw new IOException("node.id = " + id + " is out of range: expected 1 to 2147483647");
-        }
         return id;
+    }
+
+    /** The options with the persisted node id in place of {@code auto}. Called after {@link #prepare}. */
+    Map<String, String> overrides(CommandLineOptions options) throws IOException {
+        Map<String, String> overrides = new HashMap<>(options.overrides());
+        if (AutomaticNodeId.AUTO.equals(configuredId(options, configFile, true))) {
+            overrides.put("node.id", AutomaticNodeId.of(dataDir));
+        }
+        return overrides;
     }
 
     /** Where the framework keeps its bundles' data while it runs. */

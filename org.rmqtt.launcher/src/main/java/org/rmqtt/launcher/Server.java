@@ -45,7 +45,7 @@ final class Server implements AutoCloseable {
     private final CountDownLatch started = new CountDownLatch(1);
     private volatile Installation installation;
 
-    Server(CommandLineOptions options, NodeDirectories directories) {
+    Server(CommandLineOptions options, NodeDirectories directories) throws IOException {
         cache = directories.frameworkCache();
         // by name, and not as a service of the class path: looking there takes a hundredth of the start
         framework = new FrameworkFactory().newFramework(FrameworkProperties.of(options, directories));

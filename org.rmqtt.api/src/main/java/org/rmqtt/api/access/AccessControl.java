@@ -31,6 +31,14 @@ public interface AccessControl {
      */
     CompletionStage<Void> disconnect(Predicate<ClientInfo> wanted, String why);
 
+    /**
+     * Closes connections of this node with Use another server (0x9C). Their sessions stay.
+     *
+     * @param wanted as for {@link #disconnect}
+     * @param serverReference the address that MQTT 5.0 clients are told to use, or an empty string
+     */
+    CompletionStage<Void> redirect(Predicate<ClientInfo> wanted, String serverReference);
+
     /** What to tell an operator if a listener beyond loopback lets anybody publish, with the line that ends it. */
     Optional<String> warning(ListenerInfo listener);
 

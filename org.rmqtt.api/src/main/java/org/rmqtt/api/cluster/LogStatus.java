@@ -13,7 +13,7 @@ import java.util.Map;
  * @param leaderId the node that leads, or 0
  * @param term the Raft term
  * @param leadsForMillis how long this node has led, or -1 if it does not
- * @param members the voting members by node id
+ * @param members the voting and non-voting members
  * @param silentMillis on the leader: for each other member how long ago it was last heard of
  * @param figures counters of the log by name: commits, fsyncs, bytes and whatever else it counts
  */
@@ -39,8 +39,19 @@ public record LogStatus(
      *
      * @param nodeId the node
      * @param address {@code host:port} of its log server
+     * @param voting whether it counts towards the quorum
      */
-    public record Member(long nodeId, String address) {}
+    public record Member(long nodeId, String address, boolean voting) {
+        /** A voting member. */
+        public Member(long nodeId, String address) {
+            this(nodeId, address, true);
+        }
+    }
+
+    /** Whether a node is a member that does not count towards the quorum. */
+    public boolean isNonVoter(long nodeId) {
+        return members.stream().anyMatch(member -> member.nodeId() == nodeId && !member.voting());
+    }
 
     /** Whether this node leads. */
     public boolean isLeader() {

@@ -5,9 +5,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /** Opens networks between nodes. */
 public interface PeerNetworkFactory {
+    /** The subject of {@link Handle#discover}, and the only one that is answered to a node that is not listed. */
+    String DISCOVERY = "discovery";
+
     /**
      * Binds the port of this node and connects to the others.
      *
@@ -22,6 +27,15 @@ public interface PeerNetworkFactory {
 
         /** Takes other addresses of other nodes, other limits or another cluster id into use; lanes to unchanged ones stay. */
         void update(Settings settings);
+
+        /**
+         * Sends a request to whichever nodes listen at some addresses. Connections to the other addresses of earlier calls are closed.
+         *
+         * @return the responses by {@code host:port}; each completes or fails within the timeout
+         */
+        default Map<String, CompletionStage<byte[]>> discover(Set<String> addresses, byte[] request, Duration timeout) {
+            throw new UnsupportedOperationException("this inter-node network does not support discovery");
+        }
 
         /** The port that is bound. */
         int port();
@@ -62,10 +76,16 @@ public interface PeerNetworkFactory {
      * @param trusted PEM file of the authorities that sign peers, or null
      * @param secret what both sides must know, or null
      * @param insecure whether to bind elsewhere without any of these
+     * @param secretTls whether the ports use mutual TLS with identities that are derived from the secret
      */
-    record Security(Path certificate, Path key, Path trusted, String secret, boolean insecure) {
+    record Security(Path certificate, Path key, Path trusted, String secret, boolean insecure, boolean secretTls) {
         /** No protection; loopback only. */
         public static final Security NONE = new Security(null, null, null, null, false);
+
+        /** Without TLS from the secret. */
+        public Security(Path certificate, Path key, Path trusted, String secret, boolean insecure) {
+            this(certificate, key, trusted, secret, insecure, false);
+        }
 
         /**
          * Reads the keys {@code tls.certificate}, {@code tls.key}, {@code tls.trusted} and {@code secret}, of which any may be empty.

@@ -6,6 +6,7 @@ import java.util.Map;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tls.SecretTls;
 
 /**
  * The start check of a cluster plug-in that has the keys {@code node_grpc_addrs}, {@code tls.certificate}, {@code secret} and
@@ -20,7 +21,7 @@ public final class PeerSettings {
      * Finds what would keep a node from opening its cluster ports.
      *
      * @param node as in {@link org.rmqtt.api.config.SettingsCheck#checkStart}
-     * @param tlsOnly the keys with the addresses of further ports, which the secret does not protect
+     * @param tlsOnly the keys with the addresses of further ports, which the secret protects only if it is long enough for TLS
      */
     public static List<Finding> checkStart(Table settings, Map<String, Object> node, String... tlsOnly) {
         long id = Long.parseLong(node.get("node.id").toString());
@@ -46,8 +47,7 @@ public final class PeerSettings {
                 }
                 isOpen |= own != null
                         && !ConfigValues.isLoopback(own)
-                        && (!key.equals(NODE_ADDRESSES)
-                                || settings.text("secret").isEmpty());
+                        && settings.text("secret").length() < (key.equals(NODE_ADDRESSES) ? 1 : SecretTls.MIN_LENGTH);
             } catch (IllegalArgumentException e) {
                 findings.add(Finding.invalid(key, key + ": " + e.getMessage()));
             }
@@ -56,7 +56,8 @@ public final class PeerSettings {
             findings.add(Finding.invalid(
                     "",
                     "a non-loopback address requires tls.certificate, tls.key and tls.trusted"
-                            + (tlsOnly.length > 0 ? "" : ", or a secret")
+                            + ", or a secret"
+                            + (tlsOnly.length > 0 ? " of at least " + SecretTls.MIN_LENGTH + " characters" : "")
                             + "; in a network that only the nodes can reach, you can set insecure = true instead"));
         }
         return findings;

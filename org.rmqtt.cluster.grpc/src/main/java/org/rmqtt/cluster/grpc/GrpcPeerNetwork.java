@@ -5,10 +5,13 @@ import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -19,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Handle;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
 import org.rmqtt.api.connection.SessionLoops;
@@ -67,6 +71,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
     private final Server server;
     private final Map<Long, OutboundPeer> outbound = new ConcurrentHashMap<>();
 
+    private final Map<String, ManagedChannel> discovering = new HashMap<>();
     private volatile Settings settings;
     private volatile PeerListener listener = NOBODY;
     private volatile boolean closed;
@@ -237,6 +242,32 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
     }
 
     @Override
+    public synchronized Map<String, CompletionStage<byte[]>> discover(
+            Set<String> addresses, byte[] request, Duration timeout) {
+        discovering.entrySet().removeIf(entry -> {
+            if (!addresses.contains(entry.getKey())) {
+                entry.getValue().shutdownNow();
+            }
+            return entry.getValue().isShutdown();
+        });
+        Map<String, CompletionStage<byte[]>> responses = new HashMap<>();
+        for (String address : closed ? Set.<String>of() : addresses) {
+            ManagedChannel channel = discovering.computeIfAbsent(address, key -> newChannel(key, NO_LANE));
+            // a failed channel is replaced, because its connection may be half open
+            responses.put(
+                    address,
+                    PeerRequests.send(
+                            channel,
+                            Hello.of(settings, Hello.ANY_NODE).write(),
+                            PeerNetworkFactory.DISCOVERY,
+                            request,
+                            timeout.toMillis(),
+                            status -> channel.shutdownNow()));
+        }
+        return responses;
+    }
+
+    @Override
     public int port() {
         return server.getPort();
     }
@@ -249,6 +280,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         List<OutboundPeer> peers = new ArrayList<>(outbound.values());
         peers.forEach(peer -> peer.close("the inter-node network is shutting down"));
         closed = true;
+        discovering.values().forEach(ManagedChannel::shutdownNow);
         try {
             answers.awaitSent(ANSWER_MILLIS);
         } catch (InterruptedException e) {

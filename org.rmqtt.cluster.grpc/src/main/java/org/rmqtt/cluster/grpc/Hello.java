@@ -22,6 +22,9 @@ import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
  * @param proof the keyed hash, or empty without a secret
  */
 record Hello(long from, long to, int messageType, String clusterId, String proof) {
+    /** The receiver of a discovery request, whose id the sender does not know. */
+    static final long ANY_NODE = 0;
+
     private static final Metadata.Key<String> FROM = key("rmqtt-from");
     private static final Metadata.Key<String> TO = key("rmqtt-to");
     private static final Metadata.Key<String> TYPE = key("rmqtt-message-type");
@@ -81,6 +84,11 @@ record Hello(long from, long to, int messageType, String clusterId, String proof
             return Optional.of("it expects node " + to + ", but this is node " + own.nodeId()
                     + ": node_grpc_addrs differ or point to the wrong port");
         }
+        return mismatch(own).or(() -> isListed(own) ? Optional.empty() : Optional.of(notListed()));
+    }
+
+    /** The same without regard to node ids. */
+    Optional<String> mismatch(Settings own) {
         if (messageType != own.messageType()) {
             return Optional.of(
                     "message_type mismatch: its message_type is " + messageType + ", expected " + own.messageType());
@@ -92,7 +100,7 @@ record Hello(long from, long to, int messageType, String clusterId, String proof
         if (secret == null ? !proof.isEmpty() : !isProof(secret)) {
             return Optional.of("authentication failed: its secret does not match");
         }
-        return isListed(own) ? Optional.empty() : Optional.of(notListed());
+        return Optional.empty();
     }
 
     private boolean isListed(Settings own) {

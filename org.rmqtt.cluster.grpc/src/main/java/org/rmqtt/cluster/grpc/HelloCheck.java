@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.function.Supplier;
+import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
 
 /** Lets only calls of nodes through that belong to this one. */
@@ -39,9 +40,11 @@ final class HelloCheck implements ServerInterceptor {
             ServerCall<Q, A> call, Metadata headers, ServerCallHandler<Q, A> next) {
         Settings own = settings.get();
         Hello hello = Hello.read(headers);
+        boolean isDiscovery = call.getMethodDescriptor().getFullMethodName().equals(PeerCalls.ASK.getFullMethodName())
+                && PeerNetworkFactory.DISCOVERY.equals(headers.get(Hello.SUBJECT));
         String refusal = hello == null
                 ? "it did not send an RMQTT node handshake"
-                : hello.refusal(own).orElse(null);
+                : (isDiscovery ? hello.mismatch(own) : hello.refusal(own)).orElse(null);
         if (refusal != null) {
             Object from = call.getAttributes().get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR);
             String peer = (hello == null ? "unknown peer" : "node " + hello.from()) + " from " + host(from);

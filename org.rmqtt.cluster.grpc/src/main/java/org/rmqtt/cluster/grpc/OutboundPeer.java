@@ -1,6 +1,5 @@
 package org.rmqtt.cluster.grpc;
 
-import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -10,9 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
-import org.rmqtt.api.cluster.NotListedException;
 import org.rmqtt.api.cluster.PeerListener;
 
 /** The way to one other node: its channels, its lanes, its questions and a probe that notices when it has gone silent. */
@@ -112,7 +109,9 @@ final class OutboundPeer {
                     .warn(
                             label(),
                             "TLS handshake failed: " + rootOf(status.getCause())
-                                    + " Each certificate must be issued by a CA in tls.trusted of the other node");
+                                    + (network.settings().security().secretTls()
+                                            ? ""
+                                            : " Each certificate must be issued by a CA in tls.trusted of the other node"));
         } else if (!network.isClosed()) {
             network.refusals().debug(label(), why);
         }
@@ -196,37 +195,12 @@ final class OutboundPeer {
     }
 
     private CompletableFuture<byte[]> call(ManagedChannel on, String subject, byte[] question, long deadlineMillis) {
-        CompletableFuture<byte[]> result = new CompletableFuture<>();
-        ClientCall<byte[], byte[]> call =
-                on.newCall(PeerCalls.ASK, CallOptions.DEFAULT.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS));
-        Metadata hello = hello();
-        hello.put(Hello.SUBJECT, subject);
-        call.start(
-                new ClientCall.Listener<>() {
-                    private byte[] answer;
-
-                    @Override
-                    public void onMessage(byte[] message) {
-                        answer = message;
-                    }
-
-                    @Override
-                    public void onClose(Status status, Metadata trailers) {
-                        if (status.isOk() && answer != null) {
-                            result.complete(answer);
-                        } else {
-                            onLaneClosed(status, OutboundLane.describe(status), false);
-                            result.completeExceptionally(
-                                    status.getCode() == HelloCheck.NOT_LISTED.getCode()
-                                            ? new NotListedException(status.getDescription())
-                                            : status.asRuntimeException());
-                        }
-                    }
-                },
-                hello);
-        call.request(2);
-        call.sendMessage(question);
-        call.halfClose();
-        return result;
+        return PeerRequests.send(
+                on,
+                hello(),
+                subject,
+                question,
+                deadlineMillis,
+                status -> onLaneClosed(status, OutboundLane.describe(status), false));
     }
 }

@@ -18,6 +18,7 @@ import io.netty.channel.uring.IoUringServerSocketChannel;
 import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.tls.SecretTls;
 
 /** Builds servers and channels on the session loops. */
 final class Transports {
@@ -43,8 +45,20 @@ final class Transports {
 
     Transports(Security security, SessionLoops loops) throws IOException {
         this.loops = loops;
-        serverTls = security.certificate() == null ? null : server(security);
-        clientTls = security.certificate() == null ? null : client(security);
+        if (security.secretTls()) {
+            SecretTls tls = new SecretTls(security.secret());
+            serverTls = GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()))
+                    .trustManager(tls.trustManager())
+                    .clientAuth(ClientAuth.REQUIRE)
+                    .build();
+            clientTls = GrpcSslContexts.forClient()
+                    .keyManager(tls.keyManager())
+                    .trustManager(tls.trustManager())
+                    .build();
+        } else {
+            serverTls = security.certificate() == null ? null : server(security);
+            clientTls = security.certificate() == null ? null : client(security);
+        }
         switch (loops.mechanism()) {
             case "epoll" -> {
                 serverType = EpollServerSocketChannel.class;

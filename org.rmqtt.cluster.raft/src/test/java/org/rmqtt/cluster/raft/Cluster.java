@@ -71,6 +71,21 @@ final class Cluster implements AutoCloseable {
         return this;
     }
 
+    /** All running members see so many members, and so many voters that are running. */
+    void awaitVoters(int voters, int size) {
+        until(
+                voters + " running voters among " + size + " members",
+                () -> all().stream()
+                        .map(member -> member.node.status().members())
+                        .toList(),
+                views -> views.stream()
+                        .allMatch(view -> view.size() == size
+                                && view.stream()
+                                                .filter(peer -> peer.voting() && members.containsKey(peer.nodeId()))
+                                                .count()
+                                        == voters));
+    }
+
     Member leader() {
         until("somebody leads", () -> all().stream().anyMatch(Member::isLeader));
         return all().stream().filter(Member::isLeader).findFirst().orElseThrow();

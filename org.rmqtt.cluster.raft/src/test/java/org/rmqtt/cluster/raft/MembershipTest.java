@@ -147,4 +147,67 @@ class MembershipTest {
                     () -> preferred.isLeader() && preferred.log.status().term() >= term + 2);
         }
     }
+
+    @Test
+    void aNonVoterIsPromotedWhenAVoterIsRemoved() {
+        try (Cluster cluster = new Cluster(folder, 4)) {
+            cluster.extra.put("max__voters", 3);
+            cluster.startAll().awaitLogs().awaitVoters(3, 4);
+            cluster.all().forEach(member -> member.commit("from " + member.id));
+
+            Member leader = cluster.leader();
+            long voter = leader.node.status().members().stream()
+                    .filter(peer -> peer.voting() && peer.nodeId() != leader.id)
+                    .findFirst()
+                    .orElseThrow()
+                    .nodeId();
+            cluster.ports.remove(voter);
+            try (Member removed = cluster.members.remove(voter)) {
+                cluster.all().forEach(member -> member.update(cluster.keys()));
+                cluster.awaitVoters(3, 3);
+                until("it is out", () -> removed.node.status().reason().contains("removed"));
+            }
+
+            // the election needs the new voter
+            cluster.stop(cluster.leader().id);
+            cluster.leader().commit("last");
+            cluster.awaitEqual(5);
+        }
+    }
+
+    @Test
+    void aRunningNodeMovesAndANewOneGetsItsAddress() {
+        try (Cluster cluster = new Cluster(folder, 2).startAll().awaitLogs()) {
+            int[] former = cluster.ports.put(cluster.follower().id, new int[] {Ports.free(), Ports.free()});
+            cluster.ports.put(3L, former);
+            cluster.all().forEach(member -> member.update(cluster.keys()));
+            cluster.start(3);
+
+            cluster.awaitLogs().awaitVoters(3, 3);
+            cluster.get(3).commit("a");
+            cluster.awaitEqual(1);
+        }
+    }
+
+    @Test
+    void aNodeJoinsWhileAnEarlierNonVoterIsDownAndThatOneReturns() {
+        try (Cluster cluster = new Cluster(folder, 3).withSteadyLeader()) {
+            cluster.extra.put("max__voters", 3);
+            cluster.startAll().awaitLogs();
+            cluster.ports.put(4L, new int[] {Ports.free(), Ports.free()});
+            cluster.ports.put(5L, new int[] {Ports.free(), Ports.free()});
+            cluster.all().forEach(member -> member.update(cluster.keys()));
+            cluster.start(4);
+            cluster.awaitLogs().stop(4);
+            until(
+                    "node 4 is silent",
+                    () -> cluster.leader().node.status().silentMillis().get(4L) > 4000);
+
+            cluster.start(5);
+            cluster.awaitLogs().leader().commit("a");
+            cluster.start(4);
+
+            cluster.awaitLogs().awaitEqual(1);
+        }
+    }
 }

@@ -128,7 +128,7 @@ class SettingsTest {
     }
 
     @Test
-    void aSecretDoesNotOpenTheRaftPortWhichAsksForNone() {
+    void aShortSecretDoesNotOpenTheRaftPort() {
         keys.put("laddr", "0.0.0.0:3");
         keys.put("secret", "hush");
         assertThatThrownBy(this::read).hasMessageContaining("tls.certificate").hasMessageContaining("insecure = true");

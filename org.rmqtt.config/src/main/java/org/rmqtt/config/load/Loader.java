@@ -119,6 +119,10 @@ public final class Loader {
             listener(path, rest, raw, source, where);
             return;
         }
+        if (path.equals("node.id") && raw.equals("auto")) {
+            // the launcher supplies the id
+            return;
+        }
         if (path.equals("node.id")
                 && raw.toString().equals("0")
                 && (sources.commandLine().containsKey(path)

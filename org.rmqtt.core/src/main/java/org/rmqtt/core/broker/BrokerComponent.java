@@ -52,7 +52,8 @@ public final class BrokerComponent {
         @AttributeDefinition(
                 name = "Node id",
                 description = "The id of this node, unique in the cluster. It also names the data directory. The"
-                        + " file may set 0 if `--id` or `RMQTT_NODE_ID` supplies the id.")
+                        + " file may set 0 if `--id` or `RMQTT_NODE_ID` supplies the id. With `\"auto\"`, the node"
+                        + " generates an id and persists it in its data directory.")
         @Takes(from = "1", to = "2147483647", change = "start")
         int id() default 1;
 

@@ -432,6 +432,20 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
+    /** Tells the client to use another server, which the reference names unless it is empty. */
+    void redirect(String serverReference) {
+        assert connection.loop().isInside();
+        if (state == State.CONNECTED) {
+            leave(true, sessionExpirySeconds, ReasonCode.USE_ANOTHER_SERVER, "redirected to another server");
+            PropertySet properties = serverReference.isEmpty()
+                    ? PropertySet.NONE
+                    : PropertySet.builder()
+                            .set(Property.SERVER_REFERENCE, serverReference)
+                            .build();
+            connection.close(isV5() ? new Disconnect(ReasonCode.USE_ANOTHER_SERVER, properties) : null);
+        }
+    }
+
     @Override
     public void loseSession(ReasonCode reason, String detail) {
         assert connection.loop().isInside();

@@ -126,9 +126,18 @@ public final class NodeAccess implements AccessControl {
 
     @Override
     public CompletionStage<Void> disconnect(Predicate<ClientInfo> wanted, String why) {
+        return forEach(wanted, client -> client.expel(ReasonCode.ADMINISTRATIVE_ACTION, why));
+    }
+
+    @Override
+    public CompletionStage<Void> redirect(Predicate<ClientInfo> wanted, String serverReference) {
+        return forEach(wanted, client -> client.redirect(serverReference));
+    }
+
+    private CompletionStage<Void> forEach(Predicate<ClientInfo> wanted, Consumer<ClientConnection> action) {
         return forEach(client -> {
             if (client.isOpen() && !client.connection().info().isInner() && wanted.test(client.client())) {
-                client.expel(ReasonCode.ADMINISTRATIVE_ACTION, why);
+                action.accept(client);
             }
         });
     }

@@ -735,7 +735,14 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
         return read(state -> Views.cluster(
-                state, parts.nodeId(), member != null, log, readiness.trouble(), heartbeat.oneCopySeconds(), hasLeft));
+                state,
+                parts.nodeId(),
+                member != null,
+                log,
+                readiness.trouble(),
+                heartbeat.oneCopySeconds(),
+                settings().replicas().replicas(),
+                hasLeft));
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */

@@ -54,7 +54,7 @@ final class Heartbeat {
             return;
         }
         long timeout = cluster.settings().nodeDownTimeout().toNanos();
-        if (isolation.beat(cluster.liveness.hearsMajority(timeout / 2))) {
+        if (isolation.beat(cluster.liveness.hearsMajority(log.status(), timeout / 2))) {
             // this node itself stood still: what it has not heard says nothing about the others
             cluster.liveness.restart();
         }

@@ -106,12 +106,15 @@ final class Liveness implements StateObserver {
         return hub.env().nanoTime() - (last == null ? joinedNanos : last.nanos()) < timeoutNanos;
     }
 
-    /** Whether this node has heard of so many others lately that they are a majority with it. */
-    boolean hearsMajority(long withinNanos) {
-        long heardOf = hub.peers().stream()
-                .filter(peer -> hears(peer.id(), withinNanos))
-                .count();
-        return (heardOf + 1) * 2 > hub.peers().size() + 1;
+    /** Whether this node has lately heard from a majority of the voters that are up, itself included. */
+    boolean hearsMajority(LogStatus status, long withinNanos) {
+        int own = status.isNonVoter(ownNode) ? 0 : 1;
+        List<NodeRef> voters = hub.peers().stream()
+                .filter(peer -> !status.isNonVoter(peer.id()))
+                .toList();
+        long heardOf =
+                voters.stream().filter(peer -> hears(peer.id(), withinNanos)).count();
+        return (heardOf + own) * 2 > voters.size() + own;
     }
 
     /** The nodes to be declared down; empty unless this node leads and has led for long enough. */
@@ -142,14 +145,17 @@ final class Liveness implements StateObserver {
     }
 
     /**
-     * Whether a majority of the members has been heard of lately. A leader that is cut off goes on leading for a while: then
+     * Whether a majority of the voters has been heard of lately. A leader that is cut off goes on leading for a while: then
      * it is not the others that are dead, and what it says of them would be taken when it is back.
      */
     static boolean hasMajority(LogStatus status, long withinMillis) {
-        long heard = status.silentMillis().values().stream()
-                .filter(silent -> silent <= withinMillis)
+        List<Long> voters = status.silentMillis().keySet().stream()
+                .filter(node -> !status.isNonVoter(node))
+                .toList();
+        long heard = voters.stream()
+                .filter(node -> status.silentMillis().get(node) <= withinMillis)
                 .count();
-        return (heard + 1) * 2 > status.silentMillis().size() + 1;
+        return (heard + 1) * 2 > voters.size() + 1;
     }
 
     private boolean isYoung(long sinceNanos, long timeoutNanos) {
@@ -181,7 +187,7 @@ final class Liveness implements StateObserver {
                 || !hasMajority(status, timeoutNanos / 2_000_000)) {
             return false;
         }
-        return !hearsMajority(timeoutNanos);
+        return !hearsMajority(status, timeoutNanos);
     }
 
     /**

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -52,6 +53,18 @@ record ReplicaMetrics(long one, Map<String, Long> waiting) {
             }
         }
         return new ReplicaMetrics(one, waiting);
+    }
+
+    /** How many sessions are available, but have fewer replicas than the nodes that are up could provide. */
+    static long underReplicated(BrokerState state, int replicas) {
+        List<Long> up = state.nodes().stream().map(NodeRef::id).toList();
+        return state.copies().entrySet().stream()
+                .filter(each -> {
+                    long there = each.getKey().stream().filter(up::contains).count();
+                    return there > 0 && there < Math.min(replicas, up.size());
+                })
+                .mapToLong(Map.Entry::getValue)
+                .sum();
     }
 
     private static String text(Set<Long> nodes) {

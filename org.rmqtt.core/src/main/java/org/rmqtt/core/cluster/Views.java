@@ -69,11 +69,15 @@ public final class Views {
             CommandLog log,
             String trouble,
             long oneCopySeconds,
+            int replicas,
             boolean hasLeft) {
         LogStatus status = log == null
                 ? new LogStatus("", trouble.isEmpty() ? "none" : "down", "", 0, 0, -1, List.of(), Map.of(), Map.of())
                 : log.status();
         Map<String, Long> figures = figures(status, ReplicaMetrics.of(state), oneCopySeconds);
+        if (member) {
+            figures.put("sessions_under_replicated", ReplicaMetrics.underReplicated(state, replicas));
+        }
         if (hasLeft) {
             figures.put("left_cluster", 1L);
         }

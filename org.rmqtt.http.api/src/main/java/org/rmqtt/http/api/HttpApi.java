@@ -69,6 +69,7 @@ import org.rmqtt.http.api.endpoints.DiagnosticArchive;
 import org.rmqtt.http.api.endpoints.Endpoints;
 import org.rmqtt.http.api.endpoints.MqttEndpoints;
 import org.rmqtt.http.api.endpoints.PluginForms;
+import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
 import org.rmqtt.http.api.endpoints.SessionSearch;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
 import org.rmqtt.http.api.figures.HeapAndLatency;
@@ -233,6 +234,7 @@ public final class HttpApi implements ConfigurationListener {
         traces = new Traces(context, queries, runtime);
         traces.addTo(all);
         ClientErrors errors = new ClientErrors();
+        new RebalanceEndpoints(queries, control, executor).addTo(all);
         new SessionSearch(queries, runtime, executor).addTo(all);
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new PluginForms(context, queries, keys, () -> metatypes).addTo(all);

@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.JoinedListeners;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
@@ -17,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Ratis on gRPC, with five differences.
+ * Ratis on gRPC, with six differences.
  *
  * <ul>
  *   <li>A follower that has all entries is told at once, by an append without entries (Raft §5.3), that the last one is
@@ -28,6 +29,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>Requests are worked on by the thread that has read them, one of a group that does nothing else.
  *   <li>A server takes only what is meant for it, not for another one that was at its address ({@link OwnRequests}).
  *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
+ *   <li>A listener that has joined counts as caught up ({@link JoinedListeners}).
  * </ul>
  *
  * <p>Its name is the value of {@code raft.rpc.type}; {@code raft.server.log.log-metadata.enabled} is to be false then.
@@ -37,7 +39,7 @@ public final class PromptGrpc implements RpcType {
     public static final int ENOUGH_ENTRIES = 16;
 
     static {
-        UnderscoreNames.register();
+        PeerResolver.register();
     }
 
     /** For Ratis. */
@@ -121,6 +123,7 @@ public final class PromptGrpc implements RpcType {
         @Override
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
+            JoinedListeners.markCaughtUp(getServer(), getFollower());
             if (!heartbeat && waitsForMore()) {
                 return null;
             }

@@ -42,7 +42,8 @@ public final class SimLog {
     private final Scheduler scheduler;
     private final Dice dice;
     private final SimNetwork network;
-    private final List<Long> voters;
+    private final List<Long> members;
+    private List<Long> voters;
     private final List<Batch> committed = new ArrayList<>();
 
     /** Entries that the leader has appended; the next leader commits some of them. */
@@ -69,11 +70,12 @@ public final class SimLog {
         }
     }
 
-    SimLog(Scheduler scheduler, SimNetwork network, List<Long> voters) {
+    SimLog(Scheduler scheduler, SimNetwork network, List<Long> members) {
         this.scheduler = scheduler;
         this.dice = scheduler.dice().split();
         this.network = network;
-        this.voters = voters;
+        this.members = members;
+        this.voters = members;
         this.reference = new StateReplica(new SimProcess(scheduler, "log", 0));
         tick();
     }
@@ -91,6 +93,11 @@ public final class SimLog {
     /** While it is held, the running log server of a node sends no commands to the leader. */
     public void setHeld(long nodeId, boolean isHeld) {
         servers.get(nodeId).isHeld = isHeld;
+    }
+
+    /** Lets only the first nodes vote. Called before the nodes start. */
+    public void limitVoters(int count) {
+        voters = members.subList(0, count);
     }
 
     /** The node that leads, or 0. */
@@ -116,7 +123,12 @@ public final class SimLog {
     }
 
     private boolean isMajority(Predicate<Server> which) {
-        return servers.values().stream().filter(which).count() * 2 > voters.size();
+        return servers.values().stream()
+                                .filter(server -> voters.contains(server.id))
+                                .filter(which)
+                                .count()
+                        * 2
+                > voters.size();
     }
 
     private boolean hasQuorum() {
@@ -141,7 +153,7 @@ public final class SimLog {
         term++;
         leader = winner;
         winner.leadsSince = scheduler.millis();
-        voters.forEach(id -> winner.heardFrom.put(id, scheduler.millis()));
+        members.forEach(id -> winner.heardFrom.put(id, scheduler.millis()));
         uncommitted
                 .subList(dice.below(uncommitted.size() + 1), uncommitted.size())
                 .clear();
@@ -287,7 +299,7 @@ public final class SimLog {
             }
             if (missesLeader(now)) {
                 knownLeader = null;
-                if (isMajority(other -> talk(this, other) && other.missesLeader(now))) {
+                if (voters.contains(id) && isMajority(other -> talk(this, other) && other.missesLeader(now))) {
                     elect(this);
                 }
             }
@@ -391,8 +403,8 @@ public final class SimLog {
                     knownLeader == null ? 0 : knownLeader.id,
                     term,
                     leadsSince < 0 ? -1 : now - leadsSince,
-                    voters.stream()
-                            .map(voter -> new LogStatus.Member(voter, ""))
+                    members.stream()
+                            .map(member -> new LogStatus.Member(member, "", voters.contains(member)))
                             .toList(),
                     silent,
                     Map.of());
@@ -408,6 +420,7 @@ public final class SimLog {
             CompletableFuture<Void> done = new CompletableFuture<>();
             scheduler.after(4 * network.latency(), () -> {
                 List<Server> others = servers.values().stream()
+                        .filter(other -> voters.contains(other.id))
                         .filter(other -> other != this && talk(this, other) && isMajority(voter -> talk(other, voter)))
                         .toList();
                 if (leader == this && !others.isEmpty()) {

@@ -99,7 +99,9 @@ class JoiningNodeTest {
         nodes.kill(2);
         nodes.apply(nodes.claim("moves", 1));
         nodes.apply(nodes.claim("other", 1));
-        nodes.until("node 2 hears nobody", () -> !two.cluster.liveness.hearsMajority(timeout.toNanos() / 2));
+        nodes.until(
+                "node 2 hears nobody",
+                () -> !two.cluster.liveness.hearsMajority(two.cluster.log().status(), timeout.toNanos() / 2));
         // after the next beat
         nodes.scheduler.runFor(timeout.toMillis() / 2);
         assertThat(client.isRead()).isTrue();

@@ -17,6 +17,7 @@ import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.cluster.raft.discovery.Discovery;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.formation.IdentityFile;
@@ -75,6 +76,7 @@ public final class ClusterNode implements AutoCloseable {
     private volatile RaftSettings settings;
     private volatile Identity identity;
     private volatile RaftNode node;
+    private volatile Discovery discovery;
     private volatile String reason = "";
     private volatile boolean offered;
     private volatile boolean closed;
@@ -152,6 +154,9 @@ public final class ClusterNode implements AutoCloseable {
             identity = new IdentityFile(settings.storage()).load(settings.nodeId());
         }
         network.open(settings, identity.clusterText());
+        if (settings.discovery() != null && !discover()) {
+            return;
+        }
         if (identity.cluster() == null) {
             form();
         } else if (node == null) {
@@ -161,8 +166,37 @@ public final class ClusterNode implements AutoCloseable {
             }
         } else if (!node.isAlive() || replica.broken() != null) {
             fallen();
+        } else if (node.hasOutdatedRole()) {
+            LOG.info("Restarting the Raft server, because this node's voting role has changed");
+            closeServer();
+            start();
         } else {
             run();
+        }
+    }
+
+    /** Updates the address lists; returns whether the node has found its cluster. */
+    private boolean discover() throws IOException {
+        if (discovery == null) {
+            discovery = new Discovery(settings.storage(), identity, Threads.named("rmqtt-raft-dns"));
+        }
+        Identity found = discovery.step(settings.discovery(), identity, network.handle(), node);
+        if (!found.equals(identity)) {
+            enter(found);
+        }
+        settings = discovery.complete(settings);
+        network.update(settings, identity.clusterText());
+        if (node == null && !discovery.waiting().isEmpty()) {
+            reason = discovery.waiting();
+            return false;
+        }
+        return true;
+    }
+
+    private void closeDiscovery() {
+        if (discovery != null) {
+            discovery.close();
+            discovery = null;
         }
     }
 
@@ -170,14 +204,18 @@ public final class ClusterNode implements AutoCloseable {
         Optional<Identity> found = formation.step(identity, settings, network.network());
         reason = formation.waiting();
         if (found.isPresent()) {
-            GroupFolder.putOthersAside(settings.storage(), null);
-            become(found.get());
-            LOG.info(
-                    "Node {} belongs to cluster {}{}",
-                    identity.nodeId(),
-                    identity.cluster(),
-                    identity.isFounder() ? "" : " and is requesting to join");
+            enter(found.get());
         }
+    }
+
+    private void enter(Identity found) throws IOException {
+        GroupFolder.putOthersAside(settings.storage(), null);
+        become(found);
+        LOG.info(
+                "Node {} belongs to cluster {}{}",
+                identity.nodeId(),
+                identity.cluster(),
+                identity.isFounder() ? "" : " and is requesting to join");
     }
 
     private void become(Identity other) throws IOException {
@@ -223,12 +261,13 @@ public final class ClusterNode implements AutoCloseable {
             closeServer();
             return;
         }
-        if (!reason.isEmpty()) {
+        if (!reason.isEmpty() && (offered || discovery == null)) {
             LOG.info("Raft server restarted");
         }
         reason = "";
         upkeep.begin();
-        if (!node.members().isEmpty()) {
+        node.locate(settings.membership().peers());
+        if (discovery == null && !node.members().isEmpty()) {
             membership.compare(node);
         }
     }
@@ -239,6 +278,10 @@ public final class ClusterNode implements AutoCloseable {
         closeServer();
         String why =
                 fallen.failure() == null ? "the Raft server shut down unexpectedly; restarting it" : fallen.failure();
+        if (fallen.isExpelled() && discovery != null) {
+            LOG.info("This node lost its vote or its membership while it was unreachable; rejoining");
+            return;
+        }
         if (fallen.isExpelled()) {
             gate.expelled();
             why = REMOVED;
@@ -250,7 +293,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void run() throws IOException {
-        boolean removed = node.own().isEmpty() && identity.isFounder();
+        node.locate(settings.membership().peers());
+        boolean removed = discovery == null && node.own().isEmpty() && identity.isFounder();
         if (removed && !node.isMember()
                 || gate.isRemovedAfterAll(identity, settings, network.network(), node.leader() != 0)) {
             gate.expelled();
@@ -286,7 +330,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void offer() {
-        if (node.own().isEmpty()) {
+        if (node.own().isEmpty() || !node.isStable() || node.hasOutdatedRole()) {
             return;
         }
         if (catchUp == null || catchUp.isCompletedExceptionally()) {
@@ -332,10 +376,23 @@ public final class ClusterNode implements AutoCloseable {
 
     private Map<String, Function<PeerNetwork.Question, CompletionStage<byte[]>>> answerers() {
         return Map.of(
-                Greeting.SUBJECT, question -> CompletableFuture.completedFuture(greeting()),
-                Change.SUBJECT, question -> CompletableFuture.completedFuture(membership.answer(question)),
-                Submitter.SUBJECT, question -> submitter.propose(question),
-                Submitter.RELAY, question -> submitter.relay(question));
+                Greeting.SUBJECT,
+                question -> CompletableFuture.completedFuture(greeting()),
+                Change.SUBJECT,
+                question -> CompletableFuture.completedFuture(membership.answer(question)),
+                Membership.RESIGN,
+                question -> CompletableFuture.completedFuture(membership.answerResign(question)),
+                PeerNetworkFactory.DISCOVERY,
+                question -> CompletableFuture.completedFuture(announcement(question)),
+                Submitter.SUBJECT,
+                question -> submitter.propose(question),
+                Submitter.RELAY,
+                question -> submitter.relay(question));
+    }
+
+    private byte[] announcement(PeerNetwork.Question question) {
+        Discovery current = discovery;
+        return current == null ? new byte[0] : current.answer(question.bytes());
     }
 
     private byte[] greeting() {
@@ -361,8 +418,11 @@ public final class ClusterNode implements AutoCloseable {
     public void update(RaftSettings wanted) {
         main.execute(() -> {
             RaftSettings before = settings;
-            settings = wanted;
-            network.update(wanted, identity == null ? "" : identity.clusterText());
+            if (wanted.discovery() == null || !before.storage().equals(wanted.storage())) {
+                closeDiscovery();
+            }
+            settings = discovery == null ? wanted : discovery.complete(wanted);
+            network.update(settings, identity == null ? "" : identity.clusterText());
             Path storage = before.storage();
             if (!storage.equals(wanted.storage())) {
                 LOG.warn(
@@ -375,8 +435,10 @@ public final class ClusterNode implements AutoCloseable {
                 LOG.info("Restarting the Raft server to apply changed settings");
                 closeServer();
             }
-            membership.difference(
-                    before.membership().peers(), wanted.membership().peers());
+            if (before.discovery() == null && wanted.discovery() == null) {
+                membership.difference(
+                        before.membership().peers(), wanted.membership().peers());
+            }
             attempts.succeeded();
         });
     }
@@ -403,6 +465,8 @@ public final class ClusterNode implements AutoCloseable {
         closed = true;
         Threads.end(main);
         withdraw.run();
+        resign();
+        closeDiscovery();
         submitter.close();
         waiting.shutdownNow();
         closeServer();
@@ -410,6 +474,16 @@ public final class ClusterNode implements AutoCloseable {
         replica.end();
         network.close();
         ready.completeExceptionally(new IllegalStateException("the cluster plug-in is stopping"));
+    }
+
+    private void resign() {
+        try {
+            if (node != null && network.network() != null) {
+                membership.resign(node, network.network());
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     /** Copies a snapshot of now to a file. Any thread. */

@@ -38,6 +38,11 @@ final class NetworkHolder {
         return current == null ? null : current.network();
     }
 
+    /** Null while the network is closed. */
+    PeerNetworkFactory.Handle handle() {
+        return handle;
+    }
+
     /** Opens it unless it is open. */
     void open(RaftSettings settings, String cluster) throws IOException {
         if (handle != null) {
@@ -55,7 +60,7 @@ final class NetworkHolder {
         Map<Long, String> addresses = network.peers().addresses();
         return new PeerNetworkFactory.Settings(
                 settings.nodeId(),
-                addresses.get(settings.nodeId()),
+                settings.nodeBind(),
                 addresses,
                 network.messageType(),
                 cluster,

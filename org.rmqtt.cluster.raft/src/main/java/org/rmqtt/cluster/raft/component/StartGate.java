@@ -53,7 +53,8 @@ final class StartGate {
                         + ". Stop all nodes, upgrade them, and start them again; their data is migrated");
             }
         }
-        Standing standing = own.isFounder() ? Standing.of(own, answers) : Standing.MEMBER;
+        Standing standing =
+                own.isFounder() && settings.discovery() == null ? Standing.of(own, answers) : Standing.MEMBER;
         if (standing == Standing.UNKNOWN && (expelled || listedNowhere)) {
             return Optional.of(Standing.REMOVED);
         }

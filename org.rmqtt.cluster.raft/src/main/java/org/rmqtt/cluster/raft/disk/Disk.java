@@ -34,7 +34,13 @@ public interface Disk {
 
         @Override
         public void force(Path path) throws IOException {
-            try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ)) {
+            // Windows cannot open a directory, and flushes only a file that is open for writing
+            boolean isPosix = path.getFileSystem().supportedFileAttributeViews().contains("posix");
+            if (!isPosix && Files.isDirectory(path)) {
+                return;
+            }
+            try (FileChannel channel =
+                    FileChannel.open(path, isPosix ? StandardOpenOption.READ : StandardOpenOption.WRITE)) {
                 channel.force(true);
             }
         }

@@ -2,8 +2,9 @@ package org.rmqtt.cluster.raft.membership;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.rmqtt.cluster.raft.server.RaftNode.Peer;
 
 /**
@@ -11,7 +12,7 @@ import org.rmqtt.cluster.raft.server.RaftNode.Peer;
  *
  * @param kind what is changed
  * @param nodeId whose entry
- * @param value the new peer id and address, the new address or the new priority
+ * @param value see {@link Kind}
  */
 public record Change(Kind kind, long nodeId, String value) {
     /** What a change does. */
@@ -20,8 +21,10 @@ public record Change(Kind kind, long nodeId, String value) {
         JOIN,
         /** Removes a node. */
         REMOVE,
-        /** Gives a node another address. */
-        ADDRESS,
+        /** Gives a node a vote; the value is the node that loses its vote in exchange, or empty. */
+        PROMOTE,
+        /** Takes a node's vote. */
+        DEMOTE,
         /** Gives a node another election priority. */
         PRIORITY
     }
@@ -42,42 +45,43 @@ public record Change(Kind kind, long nodeId, String value) {
     }
 
     /** The members after the change; the same list if there is nothing to change. */
-    public List<Peer> applyTo(List<Peer> members) {
-        List<Peer> after = new ArrayList<>();
-        boolean joins = kind == Kind.JOIN;
-        for (Peer member : members) {
-            if (member.nodeId() != nodeId) {
-                after.add(member);
-            } else {
-                switch (kind) {
-                    case JOIN -> {
-                        joins &= !value.equals(member.id() + " " + member.address());
-                        if (!joins) {
-                            after.add(member);
-                        }
-                    }
-                    case REMOVE -> {
-                        // it is left out
-                    }
-                    case ADDRESS -> after.add(new Peer(nodeId, member.id(), value, member.priority()));
-                    case PRIORITY ->
-                        after.add(new Peer(nodeId, member.id(), member.address(), Integer.parseInt(value)));
-                }
+    public List<Peer> applyTo(List<Peer> members, int maxVoters) {
+        List<Peer> others =
+                members.stream().filter(member -> member.nodeId() != nodeId).toList();
+        return switch (kind) {
+            case JOIN -> {
+                String[] parts = value.split(" ", 2);
+                boolean votes = others.stream().filter(Peer::voting).count() < maxVoters;
+                yield members.stream().anyMatch(member -> member.id().equals(parts[0]))
+                        ? members
+                        : Stream.concat(others.stream(), Stream.of(new Peer(nodeId, parts[0], parts[1], 0, votes)))
+                                .toList();
             }
-        }
-        if (joins) {
-            String[] parts = value.split(" ", 2);
-            after.add(new Peer(nodeId, parts[0], parts[1], 0));
-        }
-        return after;
+            case REMOVE -> others;
+            case PROMOTE ->
+                edit(
+                        edit(members, nodeId, member -> member.withVote(true)),
+                        value.isEmpty() ? 0 : Long.parseLong(value),
+                        member -> member.withVote(false));
+            case DEMOTE -> edit(members, nodeId, member -> member.withVote(false));
+            case PRIORITY -> edit(members, nodeId, member -> member.withPriority(Integer.parseInt(value)));
+        };
+    }
+
+    private static List<Peer> edit(List<Peer> members, long node, UnaryOperator<Peer> edit) {
+        return members.stream()
+                .map(member -> member.nodeId() == node ? edit.apply(member) : member)
+                .toList();
     }
 
     @Override
     public String toString() {
         return switch (kind) {
-            case JOIN -> "node " + nodeId + " joins as " + value;
+            case JOIN -> "node " + nodeId + " joins as " + value.split(" ")[0];
             case REMOVE -> "node " + nodeId + " is removed";
-            case ADDRESS -> "node " + nodeId + " moves to " + value;
+            case PROMOTE ->
+                "node " + nodeId + " becomes a voter" + (value.isEmpty() ? "" : " in place of node " + value);
+            case DEMOTE -> "node " + nodeId + " becomes a non-voter";
             case PRIORITY -> "node " + nodeId + " gets priority " + value;
         };
     }

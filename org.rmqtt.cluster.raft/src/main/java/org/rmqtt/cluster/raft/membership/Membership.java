@@ -7,6 +7,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -24,8 +27,14 @@ import org.slf4j.LoggerFactory;
  * to other nodes are given on network threads.
  */
 public final class Membership {
+    /** The subject with which a node tells the leader that it is shutting down. */
+    public static final String RESIGN = "raft.resign";
+
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
+    private static final String NOT_LEADER = "it is not the leader";
     private static final long PAUSE = 500_000_000L;
+    private static final long RESIGN_NANOS = 4_000_000_000L;
+    private static final long RESIGN_POLL_MILLIS = 50;
 
     /** For so many looks in a row leader_id may differ, since files are edited one after the other. */
     private static final int LOOKS = 6;
@@ -35,6 +44,7 @@ public final class Membership {
     private final Supplier<RaftSettings> settings;
     private final Supplier<RaftNode> node;
     private final Map<Key, Change> wanted = new LinkedHashMap<>();
+    private final Autopilot autopilot = new Autopilot();
     private final AtomicBoolean changing = new AtomicBoolean();
     private long notBefore;
     private String lastWords = "";
@@ -56,7 +66,7 @@ public final class Membership {
             if (now == null) {
                 want(new Change(Change.Kind.REMOVE, id, ""));
             } else if (!now.equals(address)) {
-                want(new Change(Change.Kind.ADDRESS, id, now));
+                LOG.info("Node {} has moved to {}", id, now);
             }
         });
         after.addresses().keySet().forEach(id -> {
@@ -81,7 +91,7 @@ public final class Membership {
             members.append(members.isEmpty() ? "" : " ")
                     .append(peer.nodeId())
                     .append('@')
-                    .append(peer.address());
+                    .append(peer.currentAddress());
         }
         String listed = settings.get().membership().peers().toString();
         if (!members.toString().equals(listed)) {
@@ -100,7 +110,42 @@ public final class Membership {
         notBefore = System.nanoTime() + PAUSE;
         List<Peer> members = List.copyOf(current.members());
         compareLeaders(members);
-        next(members, current.own(), identity).ifPresent(change -> put(change, current, network));
+        next(current, members, identity).ifPresent(change -> put(change, current, network));
+        steer(current);
+    }
+
+    private void steer(RaftNode current) {
+        if (!changing.get()) {
+            autopilot
+                    .next(current, settings.get())
+                    .ifPresent(change -> decide(change, settings.get().nodeId()));
+        }
+    }
+
+    /** Before a shutdown, gives this node's vote to a non-voter, if there is one. Blocks for at most four seconds. */
+    public void resign(RaftNode current, PeerNetwork network) throws InterruptedException {
+        long deadline = System.nanoTime() + RESIGN_NANOS;
+        long own = settings.get().nodeId();
+        while (current.isAlive()
+                && !current.members().stream().allMatch(Peer::voting)
+                && deadline - System.nanoTime() > 0) {
+            try {
+                if (current.isLeader()) {
+                    if (mayStop(own)) {
+                        return;
+                    }
+                    current.giveLeadershipAway();
+                } else if (network.ask(current.leader(), RESIGN, new byte[0])
+                                .toCompletableFuture()
+                                .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)[0]
+                        == 1) {
+                    return;
+                }
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.debug("Failed to notify the leader of the shutdown: {}", e.toString());
+            }
+            Thread.sleep(RESIGN_POLL_MILLIS);
+        }
     }
 
     /** Each node gives itself the priority of the preferred leader, so Raft's configuration shows what their files say. */
@@ -126,15 +171,22 @@ public final class Membership {
         into.put("leader_id_differs", leadersDiffer ? 1L : 0L);
     }
 
-    private Optional<Change> next(List<Peer> members, Optional<Peer> own, Identity identity) {
+    private Optional<Change> next(RaftNode current, List<Peer> members, Identity identity) {
+        Optional<Peer> own = current.own();
         RaftSettings now = settings.get();
-        if (own.isEmpty()) {
-            return identity.isFounder()
+        // with discovery, a node that hears no leader may have been removed while it was unreachable
+        boolean discovers = now.discovery() != null;
+        if (own.isEmpty() || (discovers && current.leader() == 0)) {
+            return identity.isFounder() && !discovers
                     ? Optional.empty()
                     : Optional.of(new Change(
-                            Change.Kind.JOIN, now.nodeId(), identity.peerId() + " " + now.raftAddress(now.nodeId())));
+                            Change.Kind.JOIN,
+                            now.nodeId(),
+                            identity.peerId() + " " + now.raftAddress(identity.cluster(), now.nodeId())));
         }
-        wanted.values().removeIf(change -> change.applyTo(members).equals(members));
+        wanted.values()
+                .removeIf(change ->
+                        change.applyTo(members, now.membership().maxVoters()).equals(members));
         if (!wanted.isEmpty()) {
             return wanted.values().stream().findFirst();
         }
@@ -152,7 +204,7 @@ public final class Membership {
         for (long peer : network.peers()) {
             if (current.leader() == 0 || current.leader() == peer) {
                 network.ask(peer, Change.SUBJECT, change.toBytes()).whenComplete((answer, failure) -> {
-                    if (failure == null) {
+                    if (failure == null && !new String(answer, UTF_8).equals(NOT_LEADER)) {
                         say("node " + peer + " responded: " + new String(answer, UTF_8));
                     }
                 });
@@ -174,10 +226,42 @@ public final class Membership {
         return decide(Change.of(question.bytes()), question.fromNode()).getBytes(UTF_8);
     }
 
+    /** Answers {@link #RESIGN} with 1 if the node may stop, and with 0 if it is to ask again. */
+    public byte[] answerResign(PeerNetwork.Question question) {
+        return new byte[] {(byte) (mayStop(question.fromNode()) ? 1 : 0)};
+    }
+
+    private boolean mayStop(long nodeId) {
+        RaftNode current = node.get();
+        if (current == null || !current.isLeader()) {
+            return false;
+        }
+        autopilot.noteShutdown(nodeId);
+        steer(current);
+        return !changing.get()
+                && current.isStable()
+                && !autopilot.plan(current, settings.get()).canRelieve(nodeId);
+    }
+
+    /** A member that has moved is still recorded under its first address, which a new node may have now. */
+    private static Change withUniqueAddress(Change change, RaftNode current) {
+        boolean isTaken = change.kind() == Change.Kind.JOIN
+                && current.members().stream()
+                        .anyMatch(member -> member.nodeId() != change.nodeId()
+                                && change.value().endsWith(" " + member.address()));
+        return isTaken
+                ? new Change(
+                        Change.Kind.JOIN,
+                        change.nodeId(),
+                        change.value().split(" ")[0] + " "
+                                + RaftSettings.symbolicAddress(current.cluster(), change.nodeId()))
+                : change;
+    }
+
     private String decide(Change change, long asking) {
         RaftNode current = node.get();
         if (current == null || !current.isLeader()) {
-            return "it is not the leader";
+            return NOT_LEADER;
         }
         Peers listed = settings.get().membership().peers();
         boolean isListed = listed.addresses().containsKey(change.nodeId());
@@ -188,11 +272,12 @@ public final class Membership {
             return "raft_peer_addrs on the leader does not list node " + change.nodeId();
         }
         List<Peer> members = List.copyOf(current.members());
-        List<Peer> after = change.applyTo(members);
+        List<Peer> after = withUniqueAddress(change, current)
+                .applyTo(members, settings.get().membership().maxVoters());
         if (after.equals(members)) {
             return change + ": already applied";
         }
-        if (after.isEmpty()) {
+        if (after.stream().noneMatch(Peer::voting)) {
             return change + ": it is the last member";
         }
         if (!changing.compareAndSet(false, true)) {

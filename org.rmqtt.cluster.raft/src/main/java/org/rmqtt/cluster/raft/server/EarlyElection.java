@@ -43,8 +43,9 @@ final class EarlyElection {
     /** Neither this node nor another one has reached the leader of a term. */
     void suspect(long leader, long term) {
         Collection<Peer> members = node.members();
-        Optional<Peer> candidate =
-                members.stream().filter(peer -> peer.nodeId() != leader).min(Comparator.comparingLong(Peer::nodeId));
+        Optional<Peer> candidate = members.stream()
+                .filter(peer -> peer.voting() && peer.nodeId() != leader)
+                .min(Comparator.comparingLong(Peer::nodeId));
         Optional<Peer> suspect =
                 members.stream().filter(peer -> peer.nodeId() == leader).findAny();
         // a lease relies on no election within the timeout
@@ -62,7 +63,9 @@ final class EarlyElection {
 
     private void check(Peer leader, long term) {
         try {
-            if (refusesConnections(leader.address()) && node.leader() == leader.nodeId() && node.term() == term) {
+            if (refusesConnections(leader.currentAddress())
+                    && node.leader() == leader.nodeId()
+                    && node.term() == term) {
                 LOG.info("The leader, node {}, refuses connections; starting an election", leader.nodeId());
                 RatisLoader.call(() -> stand(leader));
             }

@@ -35,7 +35,7 @@ final class Leadership {
         List<Peer> members = List.copyOf(node.members());
         Optional<Peer> own = node.own();
         Optional<Peer> to = members.stream()
-                .filter(peer -> !own.equals(Optional.of(peer)))
+                .filter(peer -> peer.voting() && !own.equals(Optional.of(peer)))
                 .max(Comparator.comparingInt(Peer::priority).thenComparingLong(node::committed));
         if (!node.isLeader() || own.isEmpty() || to.isEmpty() || !going.compareAndSet(false, true)) {
             return CompletableFuture.completedFuture(null);
@@ -63,7 +63,7 @@ final class Leadership {
             return CompletableFuture.completedFuture(null);
         }
         List<Peer> after = members.stream()
-                .map(peer -> peer.equals(own) ? new Peer(own.nodeId(), own.id(), own.address(), most) : peer)
+                .map(peer -> peer.equals(own) ? own.withPriority(most) : peer)
                 .toList();
         return done(() -> node.configure(members, after));
     }

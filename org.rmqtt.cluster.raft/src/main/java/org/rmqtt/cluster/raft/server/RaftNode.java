@@ -9,8 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -31,15 +34,18 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.SnapshotManagementRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.rpc.CallId;
+import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.JavaUtils;
+import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.snapshot.Compression;
+import org.rmqtt.lib.ratis.PeerAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,6 +63,7 @@ public final class RaftNode implements AutoCloseable {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Leadership leadership = new Leadership(this);
+    private final PeerAddresses addresses = new PeerAddresses();
     private final boolean wasMember;
     private final EarlyElection earlyElection;
 
@@ -73,7 +80,7 @@ public final class RaftNode implements AutoCloseable {
             ExecutorService writer)
             throws IOException {
         this.settings = settings;
-        wasMember = identity.isFounder();
+        wasMember = identity.isFounder() && settings.discovery() == null;
         group = RaftGroupId.valueOf(identity.cluster());
         self = RaftPeerId.valueOf(identity.peerId());
         requireFree(settings.raft().bind());
@@ -130,7 +137,7 @@ public final class RaftNode implements AutoCloseable {
     private List<RaftPeer> founders(Identity identity) {
         List<RaftPeer> peers = new ArrayList<>();
         identity.founders().forEach((node, disk) -> {
-            String address = settings.raftAddress(node);
+            String address = settings.raftAddress(identity.cluster(), node);
             if (address != null) {
                 peers.add(peer(Identity.peerId(node, disk), address, 0));
             }
@@ -203,7 +210,64 @@ public final class RaftNode implements AutoCloseable {
     /** The node that leads, or 0. */
     public long leader() {
         RaftPeerId leader = division.getInfo().getLeaderId();
-        return leader == null ? 0 : Identity.nodeOf(leader.toString());
+        return leader == null || isCutOffListener() ? 0 : Identity.nodeOf(leader.toString());
+    }
+
+    /** A listener never starts an election, so Ratis never clears its leader. */
+    private boolean isCutOffListener() {
+        return division.getInfo().isListener()
+                && division.getInfo()
+                                .getRoleInfoProto()
+                                .getFollowerInfo()
+                                .getLeaderInfo()
+                                .getLastRpcElapsedTimeMs()
+                        > settings.raft().timeoutMax().toMillis();
+    }
+
+    /**
+     * Whether the server must restart to assume its role. Ratis becomes a listener only at startup, and misses a promotion that arrives in a
+     * snapshot.
+     */
+    public boolean hasOutdatedRole() {
+        return isStable()
+                && own().filter(peer -> peer.voting() == division.getInfo().isListener())
+                        .isPresent();
+    }
+
+    /** Whether no joint configuration is in effect. */
+    public boolean isStable() {
+        return division.getRaftConf().getPreviousPeers().isEmpty();
+    }
+
+    /** On the leader, the milliseconds since each other node last responded. */
+    public Map<Long, Long> silentMillis() {
+        Map<Long, Long> silent = new LinkedHashMap<>();
+        division.getInfo()
+                .getRoleInfoProto()
+                .getLeaderInfo()
+                .getFollowerInfoList()
+                .forEach(follower -> silent.put(
+                        Identity.nodeOf(follower.getId().getId().toStringUtf8()), follower.getLastRpcElapsedTimeMs()));
+        return silent;
+    }
+
+    /** Whether a member is known to have committed the current configuration. */
+    public boolean hasConfiguration(Peer peer) {
+        return committed(peer) >= division.getRaftConf().getLogEntryIndex();
+    }
+
+    /** Connects to the nodes at these addresses, whichever the Raft configuration records. */
+    public void locate(Peers peers) {
+        Map<String, String> current = new HashMap<>();
+        peers.addresses()
+                .forEach((node, address) -> current.put(RaftSettings.symbolicAddress(cluster(), node), address));
+        for (Peer member : members()) {
+            String address = peers.addresses().get(member.nodeId());
+            if (address != null && !address.equals(member.address())) {
+                current.put(member.address(), address);
+            }
+        }
+        addresses.publish(current);
     }
 
     /** The term that this node is in. */
@@ -211,32 +275,49 @@ public final class RaftNode implements AutoCloseable {
         return division.getInfo().getCurrentTerm();
     }
 
-    /** The voting members. */
-    public Collection<Peer> members() {
+    /** The voting and non-voting members. */
+    public List<Peer> members() {
+        RaftConfiguration configuration = division.getRaftConf();
         List<Peer> members = new ArrayList<>();
-        for (RaftPeer peer : division.getRaftConf().getCurrentPeers()) {
-            members.add(new Peer(
-                    Identity.nodeOf(peer.getId().toString()),
-                    peer.getId().toString(),
-                    peer.getAddress(),
-                    peer.getPriority()));
+        for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
+            for (RaftPeer peer : configuration.getCurrentPeers(role)) {
+                String id = peer.getId().toString();
+                members.add(new Peer(
+                        Identity.nodeOf(id), id, peer.getAddress(), peer.getPriority(), role == RaftPeerRole.FOLLOWER));
+            }
         }
         return members;
     }
 
     /**
-     * One voting member.
+     * One member.
      *
      * @param nodeId the node
      * @param id its Raft peer id
-     * @param address {@code host:port}
+     * @param address the address that the Raft configuration records
      * @param priority in elections
+     * @param voting false for a Ratis listener
      */
-    public record Peer(long nodeId, String id, String address, int priority) {}
+    public record Peer(long nodeId, String id, String address, int priority, boolean voting) {
+        /** The same member with another priority. */
+        public Peer withPriority(int other) {
+            return new Peer(nodeId, id, address, other, voting);
+        }
 
-    /** Whether this very disk is a voting member, or one until a change of members is done. */
+        /** The same member with or without a vote. */
+        public Peer withVote(boolean votes) {
+            return new Peer(nodeId, id, address, priority, votes);
+        }
+
+        /** The {@code host:port} at which it is reached. */
+        public String currentAddress() {
+            return PeerAddresses.current(address);
+        }
+    }
+
+    /** Whether this very disk is a member, or one until a change of members is done. */
     public boolean isMember() {
-        return division.getRaftConf().getPeer(self, RaftPeerRole.FOLLOWER) != null;
+        return division.getRaftConf().getPeer(self, RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER) != null;
     }
 
     /** The member that this very disk is, if it is one. */
@@ -293,7 +374,7 @@ public final class RaftNode implements AutoCloseable {
                 .build());
     }
 
-    /** Changes the voting members as the leader, provided that they are still the expected ones. */
+    /** Changes the members as the leader, provided that they are still the expected ones. */
     public CompletableFuture<RaftClientReply> configure(Collection<Peer> expected, Collection<Peer> wanted)
             throws IOException {
         return server.setConfigurationAsync(new SetConfigurationRequest(
@@ -303,13 +384,16 @@ public final class RaftNode implements AutoCloseable {
                 CallId.getAndIncrement(),
                 SetConfigurationRequest.Arguments.newBuilder()
                         .setMode(SetConfigurationRequest.Mode.COMPARE_AND_SET)
-                        .setServersInCurrentConf(peers(expected))
-                        .setServersInNewConf(peers(wanted))
+                        .setServersInCurrentConf(peers(expected, true))
+                        .setListenersInCurrentConf(peers(expected, false))
+                        .setServersInNewConf(peers(wanted, true))
+                        .setListenersInNewConf(peers(wanted, false))
                         .build()));
     }
 
-    private static List<RaftPeer> peers(Collection<Peer> members) {
+    private static List<RaftPeer> peers(Collection<Peer> members, boolean voting) {
         return members.stream()
+                .filter(member -> member.voting() == voting)
                 .map(member -> peer(member.id(), member.address(), member.priority()))
                 .toList();
     }
@@ -384,6 +468,7 @@ public final class RaftNode implements AutoCloseable {
             LOG.warn("Raft server did not shut down cleanly: {}", e.toString());
         }
         machine.release();
+        addresses.close();
         // Ratis outlives this bundle, and its cache would pin the class loader of each revision
         JavaUtils.CLASS_SIMPLE_NAMES.clear();
     }

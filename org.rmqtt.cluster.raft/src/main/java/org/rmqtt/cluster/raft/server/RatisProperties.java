@@ -14,6 +14,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
+import org.rmqtt.api.tls.SecretTls;
 import org.rmqtt.cluster.raft.disk.LogCheck;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.lib.ratis.PromptGrpc;
@@ -115,7 +116,10 @@ final class RatisProperties {
 
     static Parameters parameters(Security security) {
         Parameters parameters = new Parameters();
-        if (security.certificate() != null) {
+        if (security.secretTls()) {
+            SecretTls tls = new SecretTls(security.secret());
+            GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
+        } else if (security.certificate() != null) {
             GrpcConfigKeys.TLS.setConf(
                     parameters,
                     new GrpcTlsConfig(

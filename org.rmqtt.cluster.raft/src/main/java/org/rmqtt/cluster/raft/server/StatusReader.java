@@ -9,11 +9,9 @@ import org.apache.ratis.metrics.MetricRegistries;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 import org.apache.ratis.metrics.RatisMetrics;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.metrics.RaftLogMetricsBase;
 import org.rmqtt.api.cluster.LogStatus;
-import org.rmqtt.cluster.raft.formation.Identity;
 
 /** Reads the status of a running server; cheap. */
 public final class StatusReader {
@@ -31,17 +29,11 @@ public final class StatusReader {
         RaftPeerRole role = info.getCurrentRole();
         boolean leads = role == RaftPeerRole.LEADER;
         List<LogStatus.Member> members = new ArrayList<>();
-        node.members().forEach(peer -> members.add(new LogStatus.Member(peer.nodeId(), peer.address())));
-        Map<Long, Long> silent = new LinkedHashMap<>();
-        long leadsFor = -1;
-        if (leads) {
-            var proto = info.getRoleInfoProto();
-            leadsFor = proto.getRoleElapsedTimeMs();
-            for (ServerRpcProto follower : proto.getLeaderInfo().getFollowerInfoList()) {
-                silent.put(
-                        Identity.nodeOf(follower.getId().getId().toStringUtf8()), follower.getLastRpcElapsedTimeMs());
-            }
-        }
+        node.members()
+                .forEach(
+                        peer -> members.add(new LogStatus.Member(peer.nodeId(), peer.currentAddress(), peer.voting())));
+        Map<Long, Long> silent = leads ? node.silentMillis() : Map.of();
+        long leadsFor = leads ? info.getRoleInfoProto().getRoleElapsedTimeMs() : -1;
         String state = !member
                 ? (node.wasMember() ? "down" : "joining")
                 : switch (role) {
@@ -74,6 +66,10 @@ public final class StatusReader {
         figures.put("applied_bytes", replica.bytes());
         figures.put("snapshots", node.machine().snapshots());
         figures.put("entries_since_snapshot", node.machine().entriesSinceSnapshot());
+        List<RaftNode.Peer> members = node.members();
+        figures.put("members", (long) members.size());
+        figures.put("voters", members.stream().filter(RaftNode.Peer::voting).count());
+        figures.put("voting", node.own().filter(RaftNode.Peer::voting).isPresent() ? 1L : 0L);
         others.forEach(other -> other.accept(figures));
         fsyncs(node, figures);
         return figures;

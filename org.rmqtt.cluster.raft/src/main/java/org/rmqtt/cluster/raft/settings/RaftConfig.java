@@ -77,8 +77,7 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Raft peers",
             description = "Raft address of every node, each as `id@host:port`. Editing the list at run time changes "
-                    + "the cluster membership. At startup, a difference from the current membership is only "
-                    + "logged.")
+                    + "the cluster membership. At startup, an added or missing node is only logged.")
     @Takes
     String[] raft__peer__addrs() default {};
 
@@ -86,8 +85,7 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Raft bind address",
             description = "Address that the Raft server listens on, as `host:port`. If empty, this node's entry in "
-                    + "`raft_peer_addrs` is used. `secret` does not protect the Raft port, so it binds beyond "
-                    + "loopback only with TLS or `insecure`.")
+                    + "`raft_peer_addrs` is used. It binds beyond loopback only with TLS, `secret` or `insecure`.")
     @Takes(value = Takes.Form.ADDRESS, change = "Raft restarts")
     String laddr() default "";
 
@@ -416,8 +414,9 @@ public @interface RaftConfig {
     /** Secret. */
     @AttributeDefinition(
             name = "Shared secret",
-            description = "Shared secret with which nodes authenticate each other on the inter-node port. It must be "
-                    + "the same on all nodes. It does not protect the Raft port.",
+            description = "Shared secret with which nodes authenticate each other. It must be the same on all nodes. "
+                    + "With discovery, or beyond loopback without `tls.certificate` and `insecure`, it enables mutual "
+                    + "TLS on both ports, and needs at least 16 characters.",
             type = AttributeType.PASSWORD)
     @Takes(change = "rebuilds both")
     String secret() default "";
@@ -437,4 +436,59 @@ public @interface RaftConfig {
                     + "rest. Set it manually, once, on one node.")
     @Takes
     boolean bootstrap__majority() default false;
+
+    /** Discovery seeds. */
+    @AttributeDefinition(
+            name = "Discovery seeds",
+            description = "DNS names or addresses at which other nodes are found, each as `host` or `host:port`. A "
+                    + "name may resolve to many nodes. If this is set, `node_grpc_addrs` and `raft_peer_addrs` "
+                    + "are ignored, and `secret` is required.")
+    @Takes
+    String[] discovery_seeds() default {};
+
+    /** Expected nodes. */
+    @AttributeDefinition(
+            name = "Expected nodes",
+            description =
+                    "Number of nodes that found a new cluster. With 0, this node only joins an existing " + "cluster.")
+    @Takes(from = "0", to = "64")
+    int discovery_expect() default 3;
+
+    /** Discovery host. */
+    @AttributeDefinition(
+            name = "Discovery host",
+            description = "Host that both ports bind and that this node advertises. If empty, the ports bind all "
+                    + "interfaces, and the node advertises the address through which it reaches the seeds.")
+    @Takes(change = "rebuilds both")
+    String discovery_host() default "";
+
+    /** Discovery node port. */
+    @AttributeDefinition(
+            name = "Discovery node port",
+            description = "Inter-node port with discovery, and the default port of a seed.")
+    @Takes(from = "1", to = "65535", change = "rebuilds both")
+    int discovery_node__port() default 5363;
+
+    /** Discovery Raft port. */
+    @AttributeDefinition(name = "Discovery Raft port", description = "Raft port with discovery.")
+    @Takes(from = "1", to = "65535", change = "Raft restarts")
+    int discovery_raft__port() default 6003;
+
+    /** Remove unreachable nodes after. */
+    @AttributeDefinition(
+            name = "Remove unreachable nodes after",
+            description = "With discovery, a member that is unreachable for this long is removed; 0 for never. The "
+                    + "cluster does not shrink below `discovery.expect`, `replicas` or three members. A removed"
+                    + " node rejoins when it returns.")
+    @Takes(value = Takes.Form.DURATION, from = "0s", to = "8760h")
+    String discovery_remove__after() default "1m";
+
+    /** Maximum voters. */
+    @AttributeDefinition(
+            name = "Maximum voters",
+            description = "Members beyond this number serve clients but do not vote; at least 3. With 0, all listed"
+                    + " nodes vote. With 0 and discovery, 2 × `replicas` - 1 nodes vote, and at least 5 if "
+                    + "`discovery.expect` is 5 or more.")
+    @Takes(from = "0", to = "15")
+    int max__voters() default 0;
 }

@@ -2,9 +2,10 @@ package org.rmqtt.cluster.raft.settings;
 
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.UUID;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.Peers;
+import org.rmqtt.lib.ratis.PeerAddresses;
 
 /**
  * The configuration of the plug-in, checked.
@@ -17,6 +18,7 @@ import org.rmqtt.api.cluster.Peers;
  * @param raft what makes up the Raft server; a difference builds it anew
  * @param snapshots when and how snapshots are taken
  * @param health when the node gives up
+ * @param discovery how the node finds the others; null if they are listed
  */
 public record RaftSettings(
         long nodeId,
@@ -26,7 +28,8 @@ public record RaftSettings(
         Submit submit,
         Raft raft,
         Snapshots snapshots,
-        Health health) {
+        Health health,
+        DiscoverySettings discovery) {
 
     /**
      * The network between nodes.
@@ -46,8 +49,9 @@ public record RaftSettings(
      * @param leaderId the preferred leader, or 0
      * @param priority the election priority of this node
      * @param bootstrapMajority whether a majority of the listed nodes may form a cluster
+     * @param maxVoters members beyond this number do not vote
      */
-    public record Membership(Peers peers, long leaderId, int priority, boolean bootstrapMajority) {
+    public record Membership(Peers peers, long leaderId, int priority, boolean bootstrapMajority, int maxVoters) {
         /** The priority that this node has in elections; the preferred leader comes before all others. */
         public int priorityOf(long ownId) {
             return leaderId == ownId ? LEADER_PRIORITY : priority;
@@ -124,9 +128,37 @@ public record RaftSettings(
      */
     public record Health(boolean exit, int exitCode, int most, Duration interval) {}
 
-    /** The Raft address of a node, or null. */
-    public String raftAddress(long node) {
-        Map<Long, String> addresses = membership.peers().addresses();
-        return addresses.get(node);
+    /** The address that the Raft configuration records for a node that joins; null if the node is not listed. */
+    public String raftAddress(UUID cluster, long node) {
+        return discovery == null ? membership.peers().addresses().get(node) : symbolicAddress(cluster, node);
+    }
+
+    /** An address that always stands for a node's current one. */
+    public static String symbolicAddress(UUID cluster, long node) {
+        return PeerAddresses.symbolic("node-" + node + "." + cluster);
+    }
+
+    /** The {@code host:port} that the node port binds. */
+    public String nodeBind() {
+        return discovery == null ? network.peers().addresses().get(nodeId) : discovery.bind(discovery.nodePort());
+    }
+
+    /** The same settings with the nodes that discovery has found. */
+    public RaftSettings withPeers(Peers nodes, Peers raftPeers) {
+        return new RaftSettings(
+                nodeId,
+                storage,
+                new Network(nodes, network.messageType, network.clientTimeout, network.window, network.security),
+                new Membership(
+                        raftPeers,
+                        membership.leaderId,
+                        membership.priority,
+                        membership.bootstrapMajority,
+                        membership.maxVoters),
+                submit,
+                raft,
+                snapshots,
+                health,
+                discovery);
     }
 }

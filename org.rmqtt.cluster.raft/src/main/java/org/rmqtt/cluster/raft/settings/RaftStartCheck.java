@@ -6,11 +6,22 @@ import org.rmqtt.api.cluster.PeerSettings;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tls.SecretTls;
 
 /** Tells {@code rmqttd check} whether the node can open both cluster ports. */
 final class RaftStartCheck implements SettingsCheck {
     @Override
     public List<Finding> checkStart(Table settings, Map<String, Object> node) {
-        return PeerSettings.checkStart(settings, node, "raft_peer_addrs");
+        try {
+            if (DiscoverySettings.seeds(settings.texts("discovery.seeds"), 1).isEmpty()) {
+                return PeerSettings.checkStart(settings, node, "raft_peer_addrs");
+            }
+        } catch (IllegalArgumentException e) {
+            return List.of(Finding.invalid("discovery.seeds", "discovery.seeds: " + e.getMessage()));
+        }
+        boolean hasSecretTls = settings.text("secret").length() >= SecretTls.MIN_LENGTH
+                && settings.text("tls.certificate").isEmpty()
+                && !settings.flag("insecure");
+        return hasSecretTls ? List.of() : List.of(Finding.invalid("discovery.seeds", DiscoverySettings.NEEDS_SECRET));
     }
 }

@@ -3,16 +3,19 @@ package org.rmqtt.cluster.raft.settings;
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
+import org.rmqtt.api.tls.SecretTls;
 
 /** Makes settings of a configuration whose single values are checked, or says what does not go together. */
 public final class SettingsReader {
@@ -27,20 +30,21 @@ public final class SettingsReader {
      * @throws IllegalArgumentException naming PID, key, value and what is allowed
      */
     public static RaftSettings read(RaftConfig config, long nodeId, Path data) {
-        Security security = Security.read(
-                CHECK,
-                config.tls_certificate(),
-                config.tls_key(),
-                config.tls_trusted(),
-                config.secret(),
-                config.insecure());
-        Peers raftPeers = peers("raft_peer_addrs", config.raft__peer__addrs());
-        Peers nodes = peers("node_grpc_addrs", config.node__grpc__addrs());
-        requireListed("raft_peer_addrs", raftPeers, nodeId);
-        requireListed("node_grpc_addrs", nodes, nodeId);
-        for (Long id : raftPeers.addresses().keySet()) {
-            requireListed("node_grpc_addrs", nodes, id);
+        DiscoverySettings discovery = discovery(config);
+        Peers raftPeers = new Peers(Map.of());
+        Peers nodes = raftPeers;
+        if (discovery == null) {
+            raftPeers = peers("raft_peer_addrs", config.raft__peer__addrs());
+            nodes = peers("node_grpc_addrs", config.node__grpc__addrs());
+            requireListed("raft_peer_addrs", raftPeers, nodeId);
+            requireListed("node_grpc_addrs", nodes, nodeId);
+            for (Long id : raftPeers.addresses().keySet()) {
+                requireListed("node_grpc_addrs", nodes, id);
+            }
         }
+        String own = discovery == null ? raftPeers.addresses().get(nodeId) : discovery.bind(discovery.raftPort());
+        String bind = config.laddr().isEmpty() ? own : config.laddr();
+        Security security = security(config, bind, discovery != null);
         CHECK.within("min_replicas", config.min__replicas(), 1, config.replicas());
         Duration timeout = parseDuration(config.raft_grpc__timeout());
         String storage = config.storage_dir();
@@ -53,11 +57,29 @@ public final class SettingsReader {
                         parseDuration(config.node__grpc__client__timeout()),
                         config.node__grpc__client__concurrency__limit(),
                         security),
-                membership(config, raftPeers),
+                membership(config, raftPeers, discovery != null),
                 submit(config, timeout),
-                raft(config, nodeId, raftPeers, timeout, security),
+                raft(config, bind, timeout, security),
                 snapshots(config),
-                health(config));
+                health(config),
+                discovery);
+    }
+
+    private static DiscoverySettings discovery(RaftConfig config) {
+        List<InetSocketAddress> seeds = CHECK.read(
+                "discovery.seeds",
+                String.join(" ", config.discovery_seeds()),
+                () -> DiscoverySettings.seeds(List.of(config.discovery_seeds()), config.discovery_node__port()));
+        return seeds.isEmpty()
+                ? null
+                : new DiscoverySettings(
+                        seeds,
+                        config.discovery_expect(),
+                        config.discovery_host(),
+                        config.discovery_node__port(),
+                        config.discovery_raft__port(),
+                        parseDuration(config.discovery_remove__after()),
+                        Math.max(config.discovery_expect(), config.replicas()));
     }
 
     /** The keys that concern the core. */
@@ -106,12 +128,19 @@ public final class SettingsReader {
         }
     }
 
-    private static RaftSettings.Membership membership(RaftConfig config, Peers peers) {
+    private static RaftSettings.Membership membership(RaftConfig config, Peers peers, boolean discovers) {
         int leader = config.leader__id();
-        if (leader != 0 && !peers.addresses().containsKey((long) leader)) {
+        if (leader != 0 && !discovers && !peers.addresses().containsKey((long) leader)) {
             throw CHECK.bad("leader_id", leader, "it must be 0 or a node of raft_peer_addrs");
         }
-        return new RaftSettings.Membership(peers, leader, config.raft_priority(), config.bootstrap__majority());
+        int automatic = discovers
+                ? Math.max(config.discovery_expect() >= 5 ? 5 : 3, 2 * config.replicas() - 1)
+                : Integer.MAX_VALUE;
+        int voters = config.max__voters() == 0 ? automatic : config.max__voters();
+        if (voters < 3) {
+            throw CHECK.bad("max_voters", voters, "it must be 0 or at least 3");
+        }
+        return new RaftSettings.Membership(peers, leader, config.raft_priority(), config.bootstrap__majority(), voters);
     }
 
     private static RaftSettings.Submit submit(RaftConfig config, Duration timeout) {
@@ -124,8 +153,7 @@ public final class SettingsReader {
                 parseDuration(config.raft_grpc__breaker__retry__interval()));
     }
 
-    private static RaftSettings.Raft raft(
-            RaftConfig config, long nodeId, Peers peers, Duration timeout, Security security) {
+    private static RaftSettings.Raft raft(RaftConfig config, String bind, Duration timeout, Security security) {
         Duration tick = parseDuration(config.raft_heartbeat());
         int election = config.raft_election__tick();
         CHECK.within("raft.heartbeat_tick", config.raft_heartbeat__tick(), 1, election - 1);
@@ -139,8 +167,6 @@ public final class SettingsReader {
                     most,
                     "it must be 0 or more than " + shortest + ", the minimum election timeout in ticks");
         }
-        String bind = config.laddr().isEmpty() ? peers.addresses().get(nodeId) : config.laddr();
-        requireProtection(bind, security);
         long messages = ConfigValues.parseSize(config.raft_grpc__message__size());
         int appends = config.raft_max__size__per__msg();
         if (appends != 0 && (appends < RaftSettings.LARGEST_COMMAND + 65_536 || appends > messages / 2)) {
@@ -166,26 +192,46 @@ public final class SettingsReader {
                 security);
     }
 
-    /** The Raft port knows no secret: beyond loopback it takes TLS or an explicit wish. */
-    private static void requireProtection(String bind, Security security) {
+    /** On loopback and with {@code insecure}, a secret does not enable TLS, which nodes of earlier releases would not accept. */
+    private static Security security(RaftConfig config, String bind, boolean discovers) {
+        Security configured = Security.read(
+                CHECK,
+                config.tls_certificate(),
+                config.tls_key(),
+                config.tls_trusted(),
+                config.secret(),
+                config.insecure());
+        boolean isExplicit = configured.certificate() != null || configured.insecure();
+        boolean hasSecret = config.secret().length() >= SecretTls.MIN_LENGTH;
+        if (discovers && (isExplicit || !hasSecret)) {
+            throw CHECK.bad(
+                    "discovery.seeds", String.join(" ", config.discovery_seeds()), DiscoverySettings.NEEDS_SECRET);
+        }
+        if ((isLoopback(bind) && !discovers) || isExplicit) {
+            return configured;
+        }
+        if (!hasSecret) {
+            throw CHECK.bad(
+                    "laddr",
+                    bind,
+                    "the Raft port would accept unauthenticated connections; add to rmqtt-cluster-raft.toml"
+                            + " a secret of at least " + SecretTls.MIN_LENGTH
+                            + " characters, or tls.certificate, tls.key and tls.trusted, or, for"
+                            + " networks that only nodes can reach, insecure = true");
+        }
+        return new Security(null, null, null, config.secret(), false, true);
+    }
+
+    private static boolean isLoopback(String bind) {
         int colon = bind.lastIndexOf(':');
         if (colon < 1) {
             throw CHECK.bad("laddr", bind, "it must be host:port");
         }
-        boolean loopback;
         try {
-            loopback = InetAddress.getByName(bind.substring(0, colon).replaceAll("[\\[\\]]", ""))
+            return InetAddress.getByName(bind.substring(0, colon).replaceAll("[\\[\\]]", ""))
                     .isLoopbackAddress();
         } catch (UnknownHostException e) {
             throw CHECK.bad("laddr", bind, "its host name cannot be resolved");
-        }
-        if (!loopback && security.certificate() == null && !security.insecure()) {
-            throw CHECK.bad(
-                    "laddr",
-                    bind,
-                    "the Raft port would accept unauthenticated connections, because secret does not protect it; add to"
-                            + " rmqtt-cluster-raft.toml either tls.certificate, tls.key and tls.trusted, or, for"
-                            + " networks that only nodes can reach, insecure = true");
         }
     }
 

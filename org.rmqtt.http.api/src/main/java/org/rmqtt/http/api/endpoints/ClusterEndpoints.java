@@ -84,7 +84,9 @@ final class ClusterEndpoints {
         JsonObject change = new JsonObject();
         change.addProperty("leader_id", leader);
         return new EachNode(queries).change(queries.nodes(), node -> lists(node).thenCompose(config -> {
-            list(config, RAFT);
+            if (!discovers(config)) {
+                list(config, RAFT);
+            }
             return set(node, change);
         }));
     }
@@ -161,7 +163,16 @@ final class ClusterEndpoints {
         return queries.ask(node, "plugin.config", ofPlugin()).thenApply(JsonElement::getAsJsonObject);
     }
 
+    private static boolean discovers(JsonObject config) {
+        return config.get("discovery.seeds") instanceof JsonArray seeds && !seeds.isEmpty();
+    }
+
     private static JsonArray list(JsonObject config, String key) {
+        if (discovers(config)) {
+            throw new ApiException(
+                    409,
+                    "this cluster uses discovery: a node joins when it starts, and is removed discovery.remove_after after it stops");
+        }
         if (!config.has(key) || config.getAsJsonArray(key).isEmpty()) {
             throw new ApiException(409, key + " is not set: the node is not configured for a cluster");
         }

@@ -74,6 +74,12 @@ public final class Endpoints {
                 "is_ready",
                 "Readiness probe: returns 200 if this node serves clients, otherwise 503",
                 request -> status(queries.ask(queries.self(), "health")).thenApply(Endpoints::yesOrNo));
+        get(
+                "/health/replicated",
+                "is_replicated",
+                "Startup probe: returns 200 if this node is ready and no session is under-replicated, otherwise 503",
+                request -> status(queries.ask(queries.self(), "health"))
+                        .thenCombine(queries.ask(queries.self(), "cluster"), Endpoints::replicated));
         for (String what : List.of("cluster", "listeners")) {
             get(
                     "/" + what,
@@ -236,6 +242,14 @@ public final class Endpoints {
     private static CompletionStage<Reply> status(CompletionStage<JsonElement> health) {
         return health.thenApply(
                 json -> Reply.json(json.getAsJsonObject().get("running").getAsBoolean() ? 200 : 503, json));
+    }
+
+    private static Reply replicated(Reply health, JsonElement cluster) {
+        JsonElement sessions =
+                cluster.getAsJsonObject().getAsJsonObject("figures").get("sessions_under_replicated");
+        return sessions == null || sessions.getAsLong() == 0
+                ? yesOrNo(health)
+                : new Reply(503, "text/plain", "not replicated");
     }
 
     private static Reply yesOrNo(Reply health) {

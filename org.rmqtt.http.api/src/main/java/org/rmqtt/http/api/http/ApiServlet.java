@@ -34,7 +34,8 @@ public final class ApiServlet extends HttpServlet {
     private static final int DRAIN_STEP = 8192;
     private static final long MAX_DRAINED = 16L * 1024 * 1024;
     /** They say yes or no to anybody, and nothing else. */
-    static final Set<String> PROBES = Set.of(ROOT + "/health/live", ROOT + "/health/ready");
+    static final Set<String> PROBES =
+            Set.of(ROOT + "/health/live", ROOT + "/health/ready", ROOT + "/health/replicated");
 
     private final transient List<Endpoint> endpoints;
     private final transient Supplier<ApiSettings> settings;
