@@ -3,7 +3,6 @@ package org.rmqtt.session.storage.disk;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
-import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
@@ -20,10 +19,7 @@ import org.rmqtt.launcher.lock.FolderLock;
 /** A folder of the file system, used by one process at a time and readable by its owner only. */
 public final class DiskFolder implements Folder {
     private static final String LOCK = "lock";
-    private static final boolean IS_POSIX =
-            FileSystems.getDefault().supportedFileAttributeViews().contains("posix");
-    private static final FileAttribute<?>[] OF_FOLDER = ownerOnly("rwx------");
-    private static final FileAttribute<?>[] OF_FILE = ownerOnly("rw-------");
+    private static final String REPLACED = ".replaced";
 
     private final Path path;
     private final FolderLock lock;
@@ -42,7 +38,7 @@ public final class DiskFolder implements Folder {
     public DiskFolder(Path path, long patienceMillis) throws IOException {
         this.path = path;
         try {
-            Directories.createDurably(path, OF_FOLDER);
+            Directories.createDurably(path, ownerOnly(path, "rwx------"));
             lock = FolderLock.take(path, LOCK, patienceMillis);
         } catch (FolderLock.InUseException e) {
             throw e;
@@ -50,10 +46,34 @@ public final class DiskFolder implements Folder {
             throw new IOException("the directory " + path + " cannot be written: " + reason(e), e);
         }
         closeToOthers();
+        try {
+            recoverRenames();
+        } catch (IOException e) {
+            lock.close();
+            throw e;
+        }
     }
 
-    private static FileAttribute<?>[] ownerOnly(String mode) {
-        return IS_POSIX
+    /** Finishes or undoes a {@link #rename} on Windows that a crash has interrupted. */
+    private void recoverRenames() throws IOException {
+        for (String name : names()) {
+            if (name.endsWith(REPLACED)) {
+                Path target = path.resolve(name.substring(0, name.length() - REPLACED.length()));
+                if (Files.exists(target)) {
+                    Files.delete(path.resolve(name));
+                } else {
+                    move(path.resolve(name), target);
+                }
+            }
+        }
+    }
+
+    private static boolean isPosix(Path path) {
+        return path.getFileSystem().supportedFileAttributeViews().contains("posix");
+    }
+
+    private static FileAttribute<?>[] ownerOnly(Path path, String mode) {
+        return isPosix(path)
                 ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
                 : new FileAttribute<?>[0];
     }
@@ -61,7 +81,7 @@ public final class DiskFolder implements Folder {
     /** One that was there before may have been open to all. */
     private void closeToOthers() {
         try {
-            if (IS_POSIX) {
+            if (isPosix(path)) {
                 Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
             }
         } catch (IOException e) {
@@ -111,22 +131,36 @@ public final class DiskFolder implements Folder {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
-        return FileChannel.open(file, options, OF_FILE);
+        return FileChannel.open(file, options, ownerOnly(file, "rw-------"));
     }
 
     /** Makes an empty file that nobody but its owner can read; gives it back. */
     public static Path createForOwner(Path file) throws IOException {
-        return Files.createFile(file, OF_FILE);
+        return Files.createFile(file, ownerOnly(file, "rw-------"));
     }
 
     @Override
     public void rename(String from, String to) throws IOException {
         check();
-        Files.move(
-                path.resolve(from),
-                path.resolve(to),
-                StandardCopyOption.ATOMIC_MOVE,
-                StandardCopyOption.REPLACE_EXISTING);
+        Path target = path.resolve(to);
+        if (isPosix(path) || !Files.exists(target)) {
+            move(path.resolve(from), target);
+            return;
+        }
+        // Windows renames and deletes a file that a FileChannel has open, but does not replace it
+        Path replaced = path.resolve(to + REPLACED);
+        move(target, replaced);
+        try {
+            move(path.resolve(from), target);
+        } catch (IOException e) {
+            move(replaced, target);
+            throw e;
+        }
+        Files.delete(replaced);
+    }
+
+    private static void move(Path from, Path to) throws IOException {
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
     @Override
@@ -142,7 +176,7 @@ public final class DiskFolder implements Folder {
     }
 
     private static void force(Path folder) throws IOException {
-        if (IS_POSIX) {
+        if (isPosix(folder)) {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
             }
@@ -151,6 +185,11 @@ public final class DiskFolder implements Folder {
 
     @Override
     public void link(String name, Folder target) throws IOException {
+        if (!isPosix(path)) {
+            // on Windows, a program that reads a hard link would block the compaction of the original
+            Folder.super.link(name, target);
+            return;
+        }
         Path copy = ((DiskFolder) target).path.resolve(name);
         try {
             Files.createLink(copy, path.resolve(name));
