@@ -58,6 +58,7 @@
     <module>org.rmqtt.lib.ratis</module>
     <module>org.rmqtt.cluster.grpc</module>
     <module>org.rmqtt.cluster.raft</module>
+    <module>org.rmqtt.mosquitto</module>
     <module>run</module>
     <module>org.rmqtt.embedded</module>
     <module>org.rmqtt.embedded.plugins</module>
@@ -66,4 +67,28 @@
     <module>org.rmqtt.framework.test</module>
     <module>org.rmqtt.itest</module>
   </modules>
+
+  <profiles>
+    <profile>
+      <!-- target/bom.json, for run/release. Libraries that a bundle embeds have the scope provided. -->
+      <id>sbom</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+            <version>2.9.3</version>
+            <inherited>false</inherited>
+            <configuration>
+              <projectType>application</projectType>
+              <outputFormat>json</outputFormat>
+              <skipNotDeployed>false</skipNotDeployed>
+              <excludeArtifactId>org.rmqtt.bench,org.rmqtt.framework.test,org.rmqtt.itest,org.rmqtt.plugin.template,org.rmqtt.simulator,org.rmqtt.test.support</excludeArtifactId>
+            </configuration>
+            <executions><execution><phase>package</phase><goals><goal>makeAggregateBom</goal></goals></execution></executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -52,6 +52,9 @@
 
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
 
+    <!-- a tool of the launcher, and no bundle of the server -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.mosquitto</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+
     <!-- the SDK: built before this module, and no part of the server -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded-plugins</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-testkit</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
@@ -151,6 +154,28 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <id>natives</id>
+            <phase>package</phase>
+            <goals><goal>copy</goal></goals>
+            <configuration>
+              <outputDirectory>${project.build.directory}/netty</outputDirectory>
+              <stripVersion>true</stripVersion>
+              <overWriteReleases>true</overWriteReleases>
+              <artifactItems>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-epoll</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-transport-native-io_uring</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><version>${netty.version}</version><classifier>linux-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty.tcnative.version}</version><classifier>linux-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><version>${netty.version}</version><classifier>osx-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty.tcnative.version}</version><classifier>osx-aarch_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><version>${netty.version}</version><classifier>osx-x86_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty.tcnative.version}</version><classifier>osx-x86_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-codec-native-quic</artifactId><version>${netty.version}</version><classifier>windows-x86_64</classifier></artifactItem>
+                <artifactItem><groupId>io.netty</groupId><artifactId>netty-tcnative-boringssl-static</artifactId><version>${netty.tcnative.version}</version><classifier>windows-x86_64</classifier></artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
             <id>launcher</id>
             <phase>package</phase>
             <goals><goal>copy-dependencies</goal></goals>
@@ -171,11 +196,38 @@
             <goals><goal>run</goal></goals>
             <configuration>
               <target>
+                <!-- Several of Netty's jars for other platforms have a wrong Bundle-NativeCode header. These fragments have none:
+                     the launcher installs those of its platform, and Netty extracts the library itself. -->
+                <macrodef name="fragment">
+                  <attribute name="name"/>
+                  <attribute name="host"/>
+                  <sequential>
+                    <jar destfile="${project.build.directory}/natives/netty-@{name}.jar">
+                      <manifest>
+                        <attribute name="Bundle-ManifestVersion" value="2"/>
+                        <attribute name="Bundle-SymbolicName" value="io.netty.@{name}"/>
+                        <attribute name="Fragment-Host" value="io.netty.@{host}"/>
+                      </manifest>
+                      <zipfileset src="${project.build.directory}/netty/netty-@{name}.jar" includes="META-INF/native/*,META-INF/*.txt,META-INF/license/*"/>
+                    </jar>
+                  </sequential>
+                </macrodef>
+                <fragment name="transport-native-epoll-linux-aarch_64" host="transport-classes-epoll"/>
+                <fragment name="transport-native-io_uring-linux-aarch_64" host="transport-classes-io_uring"/>
+                <fragment name="codec-native-quic-linux-aarch_64" host="codec-classes-quic"/>
+                <fragment name="tcnative-boringssl-static-linux-aarch_64" host="tcnative-classes"/>
+                <fragment name="codec-native-quic-osx-aarch_64" host="codec-classes-quic"/>
+                <fragment name="tcnative-boringssl-static-osx-aarch_64" host="tcnative-classes"/>
+                <fragment name="codec-native-quic-osx-x86_64" host="codec-classes-quic"/>
+                <fragment name="tcnative-boringssl-static-osx-x86_64" host="tcnative-classes"/>
+                <fragment name="codec-native-quic-windows-x86_64" host="codec-classes-quic"/>
+                <fragment name="tcnative-boringssl-static-windows-x86_64" host="tcnative-classes"/>
                 <!-- the bundles with their check sums, so that the launcher knows what to unpack and when -->
                 <delete dir="${project.build.directory}/sums"/>
                 <mkdir dir="${project.build.directory}/sums"/>
                 <checksum todir="${project.build.directory}/sums" algorithm="MD5" format="MD5SUM" fileext=".md5">
                   <fileset dir="${project.build.directory}/export/rmqtt" includes="*.jar"/>
+                  <fileset dir="${project.build.directory}/natives"/>
                 </checksum>
                 <concat destfile="${project.build.directory}/index" append="false" fixlastline="yes">
                   <sort><fileset dir="${project.build.directory}/sums" includes="*.md5"/></sort>
@@ -190,6 +242,8 @@
                   </manifest>
                   <zipgroupfileset dir="${project.build.directory}/launcher" includes="*.jar"/>
                   <zipfileset dir="${project.build.directory}/export/rmqtt" includes="*.jar" prefix="bundles"/>
+                  <zipfileset dir="${project.build.directory}/natives" prefix="bundles"/>
+                  <zipfileset file="${project.basedir}/../org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
                   <zipfileset file="${project.build.directory}/index" fullpath="bundles/index"/>
                 </jar>
               </target>

@@ -97,6 +97,8 @@ record CommandLineOptions(
                         result.matchedPositionalValue(1, null),
                         result.hasMatchedOption("--delete"));
             case "new-plugin" -> NewPluginRequest.of(result);
+            case "import" -> ImportRequest.of(result);
+            case "stop" -> new StopRequest();
             case "recover" -> new ClusterRequest(name, "");
             case "store" ->
                 throw new ParameterException(
@@ -168,9 +170,12 @@ record CommandLineOptions(
         addStart(check);
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());
+        spec.addSubcommand("import", ImportRequest.spec());
         spec.addSubcommand("new-plugin", NewPluginRequest.spec());
         spec.addSubcommand("passwd", PasswdRequest.spec());
         spec.addSubcommand("shell", shell());
+        spec.addSubcommand(
+                "stop", command("stop", "Shuts a running node down gracefully, and waits until it has exited."));
         spec.addSubcommand("store", StoreCommands.spec());
         return spec;
     }

@@ -29,6 +29,11 @@ final class DataLock {
         }
     }
 
+    /** Waits until the node that has the directory has exited. */
+    static void awaitRelease(Path dataDir, long timeoutMillis) throws IOException {
+        FolderLock.take(dataDir, FILE, timeoutMillis).close();
+    }
+
     private static void await(Path dataDir, long patienceMillis) throws IOException {
         try {
             held = FolderLock.take(dataDir, FILE, patienceMillis);

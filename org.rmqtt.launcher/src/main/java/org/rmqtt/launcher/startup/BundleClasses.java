@@ -28,7 +28,8 @@ public final class BundleClasses extends ClassLoader {
         }
     }
 
-    private void read(String bundle) throws IOException {
+    /** Adds the classes of a jar that lies next to the bundles. */
+    public void read(String bundle) throws IOException {
         try (JarInputStream jar = new JarInputStream(BundleStore.open(bundle))) {
             for (JarEntry entry = jar.getNextJarEntry(); entry != null; entry = jar.getNextJarEntry()) {
                 String name = entry.getName();

@@ -52,12 +52,14 @@ public final class BundleStore {
         return store;
     }
 
-    /** A line for each bundle: its check sum, a blank, an asterisk and its name. */
+    /** A line for each bundle of this platform: its check sum, a blank, an asterisk and its name. */
     private static List<String> readIndex() throws IOException {
         List<String> lines = new ArrayList<>();
         try (BufferedReader reader = new BufferedReader(new InputStreamReader(open(INDEX), StandardCharsets.UTF_8))) {
             for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-                lines.add(line);
+                if (Platform.supports(line, System.getProperty("os.name"), System.getProperty("os.arch"))) {
+                    lines.add(line);
+                }
             }
         }
         return lines;

@@ -1,0 +1,112 @@
+package org.rmqtt.launcher;
+
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.rmqtt.launcher.startup.BundleClasses;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
+
+/**
+ * {@code rmqttd import}: runs the tool of the module {@code org.rmqtt.mosquitto}.
+ *
+ * @param arguments the file, then each option as {@code name=value}
+ */
+record ImportRequest(List<String> arguments) implements ToolRequest {
+    private static final List<String> BUNDLES = List.of(
+            "org.rmqtt.session.storage-",
+            "org.rmqtt.api-",
+            "org.rmqtt.wire-",
+            "org.rmqtt.bridge-",
+            "protobuf-java-",
+            "netty-common-",
+            "netty-buffer-",
+            "netty-transport-4",
+            "netty-codec-base-",
+            "netty-codec-mqtt-");
+
+    static CommandSpec spec() {
+        CommandSpec spec = CommandSpec.create().name("import");
+        spec.usageMessage()
+                .description(
+                        "Converts Mosquitto's configuration, and copies the retained messages of the running Mosquitto. Exit code: 0 complete, 1 something was not carried over, 2 error.");
+        parameter(spec, "0", "BROKER", "The other broker: mosquitto.");
+        parameter(spec, "1", "FILE", "Its configuration file.");
+        option(spec, "--out", "DIR", "The directory for the new configuration. Default: imported.");
+        option(spec, "--data-dir", "DIR", "The data directory that receives the retained messages. Default: data/1.");
+        option(spec, "--force", null, "Overwrites configuration files. Existing session storage is never overwritten.");
+        option(spec, "--no-retained", null, "Does not copy retained messages.");
+        option(
+                spec,
+                "--from",
+                "URL",
+                "Mosquitto's address, as tcp://host:port or tls://host:port. Default: a listener of FILE.");
+        option(
+                spec,
+                "--username",
+                "NAME",
+                "A user who may read all topics. The password is read from the terminal or standard input.");
+        option(spec, "--cafile", "FILE", "The CA certificate for a tls:// address.");
+        option(spec, "--cert", "FILE", "A client certificate.");
+        option(spec, "--key", "FILE", "Its private key.");
+        CommandLineOptions.addHelp(spec);
+        return spec;
+    }
+
+    private static void parameter(CommandSpec spec, String index, String label, String description) {
+        spec.addPositional(PositionalParamSpec.builder()
+                .type(String.class)
+                .index(index)
+                .paramLabel(label)
+                .required(true)
+                .description(description)
+                .build());
+    }
+
+    /** An option without a label is a flag. */
+    private static void option(CommandSpec spec, String name, String label, String description) {
+        OptionSpec.Builder option = OptionSpec.builder(name).description(description);
+        spec.addOption((label == null
+                        ? option
+                        : option.type(label.matches("DIR|FILE") ? Path.class : String.class)
+                                .paramLabel(label))
+                .build());
+    }
+
+    static ImportRequest of(ParseResult result) {
+        String broker = result.matchedPositionalValue(0, "");
+        if (!broker.equalsIgnoreCase("mosquitto")) {
+            throw new ParameterException(
+                    result.commandSpec().commandLine(),
+                    "cannot import from " + broker + "; only mosquitto is supported");
+        }
+        List<String> arguments = new ArrayList<>();
+        arguments.add(result.matchedPositionalValue(1, ""));
+        result.matchedOptions()
+                .forEach(option -> arguments.add(option.longestName() + "=" + option.<Object>getValue()));
+        return new ImportRequest(arguments);
+    }
+
+    @Override
+    public boolean needsNode() {
+        return false;
+    }
+
+    @Override
+    public int failure() {
+        return 2;
+    }
+
+    @Override
+    public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
+        LogSetup.begin();
+        BundleClasses classes = new BundleClasses(BUNDLES);
+        classes.read("mosquitto-import.jar");
+        return classes.run("org.rmqtt.mosquitto.ImportTool", arguments, out, err);
+    }
+}

@@ -1,0 +1,149 @@
+package org.rmqtt.mosquitto;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.URL;
+import java.net.UnknownHostException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.OwnerFile;
+import org.rmqtt.api.tls.ClientTls;
+import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.session.storage.disk.DiskFolder;
+
+/** {@code rmqttd import mosquitto}. */
+public final class ImportTool {
+    private static final Pattern URL = Pattern.compile("(tcp|tls)://(.+):(\\d{1,5})");
+    private static final int TIMEOUT_MILLIS = 60_000;
+
+    private final Map<String, String> options = new HashMap<>();
+    private final PrintStream out;
+
+    private ImportTool(String[] arguments, PrintStream out) {
+        this.out = out;
+        Stream.of(arguments)
+                .skip(1)
+                .map(option -> option.split("=", 2))
+                .forEach(option -> options.put(option[0], option[1]));
+    }
+
+    /**
+     * Runs the import.
+     *
+     * @param arguments Mosquitto's file, then each option as {@code --name=value}
+     * @return 0 if everything was carried over, 1 if not, and 2 after an error
+     */
+    public static int run(String[] arguments, PrintStream out, PrintStream err) {
+        try {
+            return new ImportTool(arguments, out).run(new Conversion(new MosquittoConfig(Path.of(arguments[0]))));
+        } catch (IOException | IllegalArgumentException e) {
+            err.println("rmqttd: " + reason(e));
+            return 2;
+        }
+    }
+
+    private static String reason(Exception e) {
+        return e instanceof FileSystemException || e instanceof UnknownHostException
+                ? DiskFolder.reason((IOException) e)
+                : e.getMessage();
+    }
+
+    private int run(Conversion conversion) throws IOException {
+        Path directory = Path.of(options.getOrDefault("--out", "imported"));
+        Path data = Path.of(options.getOrDefault("--data-dir", "data/1"));
+        write(conversion.files, directory);
+        if (!options.containsKey("--no-retained")) {
+            copyRetained(
+                            options.getOrDefault(
+                                    "--from",
+                                    conversion.urls.stream().findFirst().orElse("")),
+                            data.resolve("sessions"))
+                    .ifPresent(problem -> conversion.omissions.add("retained messages: " + problem));
+        }
+        if (!conversion.omissions.isEmpty()) {
+            out.println("Not carried over:");
+            conversion.omissions.forEach(omission -> out.println("  " + omission));
+        }
+        out.println("Stop Mosquitto, then run: rmqttd -f " + directory.resolve("rmqtt.toml") + " --data-dir " + data);
+        return conversion.omissions.isEmpty() ? 0 : 1;
+    }
+
+    /** A file that already has the right content is no conflict, so that the command can be repeated. */
+    private void write(Map<String, byte[]> files, Path directory) throws IOException {
+        Map<Path, byte[]> changed = new LinkedHashMap<>();
+        for (Map.Entry<String, byte[]> file : files.entrySet()) {
+            Path target = directory.resolve(file.getKey());
+            if (Files.isRegularFile(target) && Arrays.equals(Files.readAllBytes(target), file.getValue())) {
+                continue;
+            }
+            if (Files.exists(target, LinkOption.NOFOLLOW_LINKS) && !options.containsKey("--force")) {
+                throw new IOException(target + " exists, so nothing was written; pass --force or another --out");
+            }
+            changed.put(target, file.getValue());
+        }
+        for (Map.Entry<Path, byte[]> file : changed.entrySet()) {
+            OwnerFile.write(file.getKey(), file.getValue());
+            out.println("Wrote " + file.getKey());
+        }
+    }
+
+    /** Returns what went wrong. */
+    private Optional<String> copyRetained(String url, Path journal) throws IOException {
+        Matcher address = URL.matcher(url);
+        if (!address.matches()) {
+            return Optional.of("pass --from tcp://host:port or --from tls://host:port");
+        }
+        String username = options.get("--username");
+        byte[] password = username == null ? null : password(username);
+        String host = address.group(2);
+        int port = Integer.parseInt(address.group(3));
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            try (RetainedReader reader = new RetainedReader(
+                    address.group(1).equals("tls") ? secure(socket, host) : socket, username, password)) {
+                RetainedCopy copy = new RetainedCopy(reader, journal);
+                out.println("Copied " + copy.count() + " retained messages from " + url + " to " + journal);
+                return copy.doubt();
+            }
+        } catch (IOException e) {
+            return Optional.of("cannot copy from " + url + ": " + reason(e));
+        }
+    }
+
+    private static byte[] password(String username) throws IOException {
+        if (System.console() != null) {
+            char[] typed = System.console().readPassword("Password of %s: ", username);
+            return typed == null ? null : new String(typed).getBytes(UTF_8);
+        }
+        String line = new BufferedReader(new InputStreamReader(System.in, UTF_8)).readLine();
+        return line == null ? null : line.getBytes(UTF_8);
+    }
+
+    private Socket secure(Socket socket, String host) throws IOException {
+        String certificate = options.get("--cert");
+        KeyMaterial own = certificate == null
+                ? null
+                : KeyMaterial.read(Path.of(certificate), Path.of(options.getOrDefault("--key", certificate)), "");
+        Path authorities = options.containsKey("--cafile") ? Path.of(options.get("--cafile")) : null;
+        return ClientTls.contextWithPublicRoots(authorities, own)
+                .getSocketFactory()
+                .createSocket(socket, host, socket.getPort(), true);
+    }
+}

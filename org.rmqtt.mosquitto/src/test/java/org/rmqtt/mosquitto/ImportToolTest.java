@@ -1,0 +1,137 @@
+package org.rmqtt.mosquitto;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ImportToolTest {
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+
+    @TempDir
+    Path directory;
+
+    private int run(byte[] config, String... options) throws IOException {
+        Path file = Files.write(directory.resolve("mosquitto.conf"), config);
+        PrintStream out = new PrintStream(output, true, UTF_8);
+        return ImportTool.run(
+                Stream.concat(
+                                Stream.of(file.toString(), "--no-retained=true", "--out=" + directory.resolve("out")),
+                                Stream.of(options))
+                        .toArray(String[]::new),
+                out,
+                out);
+    }
+
+    /** A semicolon ends a line. */
+    private int run(String config, String... options) throws IOException {
+        return run(config.replace(';', '\n').getBytes(UTF_8), options);
+    }
+
+    private String toml() throws IOException {
+        return Files.readString(directory.resolve("out/rmqtt.toml"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "persistence true | addr = \"127.0.0.1:1883\";allow_anonymous = true",
+                "max_connections -1 | addr = \"127.0.0.1:1883\"",
+                "port 1884 | addr = \"0.0.0.0:1884\";allow_anonymous = false",
+                "listener 1884 ::1;allow_anonymous true # for now | addr = \"[::1]:1884\";allow_anonymous = true",
+                "listener 80 # web;protocol websockets | [listener.ws.imported1];addr = \"0.0.0.0:80\"",
+                "per_listener_settings true;listener 1;allow_anonymous true;listener 2 | 0:2\";allow_anonymous = false",
+                "max_queued_messages 0 | max_mqueue_len = 2147483647",
+                "persistent_client_expiration 2m | session_expiry_interval = \"1440h\""
+            })
+    void optionsAndDefaultsAreConverted(String config, String expected) throws IOException {
+        assertThat(run(config)).isZero();
+        assertThat(toml()).contains(expected.replace(';', '\n'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "plugin auth.so",
+                "psk_hint hint",
+                "mount_point a/",
+                "bind_interface eth0",
+                "clientid_prefixes a",
+                "require_certificate true;certfile a;capath b"
+            })
+    void aListenerThatWouldLoseAccessControlIsDisabled(String option) throws IOException {
+        assertThat(run("listener 1;" + option)).isEqualTo(1);
+        assertThat(toml()).contains("enable = false");
+        assertThat(output.toString(UTF_8)).contains("mosquitto.conf:2: " + option.split(" ")[0], "DISABLED");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "listener http",
+                "allow_anonymous yes",
+                "password_file missing",
+                "include_dir missing",
+                "topic a",
+                "connection a",
+                "remote_password=hunter2"
+            })
+    void anErrorNamesItsLineAndWritesNothing(String line) throws IOException {
+        assertThat(run("# comment;" + line)).isEqualTo(2);
+        assertThat(output.toString(UTF_8)).contains("mosquitto.conf:2: ").doesNotContain("hunter2");
+        assertThat(directory.resolve("out")).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE"})
+    void aFileFromWindowsIsRead(String charset) throws IOException {
+        assertThat(run("\uFEFFlistener\t1884\r\n  allow_anonymous true \r\n".getBytes(charset)))
+                .isZero();
+        assertThat(toml()).contains(":1884\"\nallow_anonymous = true");
+    }
+
+    @Test
+    void aFileIsOverwrittenOnlyWithForce() throws IOException {
+        assertThat(run("listener 1")).isZero();
+        assertThat(run("listener 1")).isZero();
+        assertThat(run("listener 2")).isEqualTo(2);
+        assertThat(toml()).contains(":1\"");
+        assertThat(run("listener 2", "--force=true")).isZero();
+        assertThat(toml()).contains(":2\"");
+    }
+
+    @Test
+    void includedFilesAreReadInMosquittosOrder() throws IOException {
+        Path included = Files.createDirectory(directory.resolve("conf.d"));
+        Files.writeString(included.resolve("a.conf"), "max_inflight_messages 1");
+        Files.writeString(included.resolve("B.conf"), "max_inflight_messages 2");
+        Files.writeString(included.resolve("c.conf.bak"), "max_inflight_messages 3");
+        assertThat(run("include_dir conf.d")).isZero();
+        assertThat(toml()).contains("max_inflight = 2\n");
+    }
+
+    @Test
+    void aBridgePasswordIsEscapedAndNeverPrinted() throws IOException {
+        assertThat(
+                        run(
+                                "connection a;address ::1:1883;remote_password \"hunter2\" #\\;local_password hunter2;topic # in"))
+                .isEqualTo(1);
+        assertThat(directory.resolve("out/plugins/rmqtt-bridge-egress-mqtt.toml"))
+                .content()
+                .contains("tcp://[::1]:1883", "password = \"\\\"hunter2\\\" #\\\\\"", "[\"# in\"]");
+        assertThat(output.toString(UTF_8))
+                .contains(":4: local_password: no equivalent")
+                .doesNotContain("hunter2");
+    }
+}

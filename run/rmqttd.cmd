@@ -1,0 +1,39 @@
+@echo off
+rem Starts the broker on Windows. In a source tree, builds the jar first if it is missing.
+rem All arguments are passed to the broker: see rmqttd --help. Ctrl-C or "rmqttd stop" shuts it down gracefully.
+setlocal
+for %%d in ("%~dp0..") do set "broker_home=%%~fd"
+
+set "java=java"
+if defined JAVA_HOME set "java=%JAVA_HOME%\bin\java.exe"
+rem Java 17 is the first release that knows this option.
+"%java%" --enable-native-access=ALL-UNNAMED -version >nul 2>nul
+if errorlevel 1 goto no_java
+
+set "jar=%broker_home%\rmqtt.jar"
+if exist "%jar%" goto run
+set "jar=%broker_home%\run\target\rmqtt.jar"
+if exist "%jar%" goto run
+if not exist "%broker_home%\mvnw.cmd" goto no_jar
+echo rmqttd: building the broker, which takes a minute or two the first time ... 1>&2
+pushd "%broker_home%"
+call .\mvnw.cmd -q -T3 -DskipTests package -pl run -am
+popd
+if not exist "%jar%" goto no_jar
+
+:run
+rem The script rmqttd gives the reasons for these flags.
+set "flags=-XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED -XX:MetaspaceSize=96m"
+set "flags=%flags% -Dio.netty.tryReflectionSetAccessible=false -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false"
+"%java%" --sun-misc-unsafe-memory-access=allow -version >nul 2>nul
+if not errorlevel 1 set "flags=%flags% --sun-misc-unsafe-memory-access=allow"
+"%java%" %flags% %RMQTT_JAVA_OPTS% "-Drmqtt.home=%broker_home%" -jar "%jar%" %*
+exit /b %errorlevel%
+
+:no_java
+echo rmqttd: no Java 17 or later found; install one or set JAVA_HOME 1>&2
+exit /b 1
+
+:no_jar
+echo rmqttd: rmqtt.jar is missing and could not be built 1>&2
+exit /b 1
