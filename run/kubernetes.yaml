@@ -1,4 +1,4 @@
-# A three-node cluster. Build the image (run/Dockerfile), set its name and the secrets below, then:
+# A three-node cluster without Helm. Build the image (run/Dockerfile), set its name and the secrets below, then:
 #   kubectl apply -f run/kubernetes.yaml
 # A node ID is the pod ordinal plus one. To scale out, add addresses to the ConfigMap, apply it, and increase replicas.
 apiVersion: v1
@@ -7,6 +7,7 @@ metadata:
   name: rmqtt
 type: Opaque
 stringData:
+  # At least 16 characters. The nodes derive mutual TLS from it.
   node-secret: change-me-node-secret
   api-token: change-me-api-token
 ---
@@ -25,8 +26,6 @@ data:
     laddr = "0.0.0.0:6003"
     node_grpc_addrs = ["1@rmqtt-0.rmqtt:5363", "2@rmqtt-1.rmqtt:5363", "3@rmqtt-2.rmqtt:5363"]
     raft_peer_addrs = ["1@rmqtt-0.rmqtt:6003", "2@rmqtt-1.rmqtt:6003", "3@rmqtt-2.rmqtt:6003"]
-    # The Raft port does not check the secret, so the NetworkPolicy below restricts access. Prefer TLS.
-    insecure = true
 ---
 # Headless service for node-to-node traffic; it includes pods that are not ready yet.
 apiVersion: v1

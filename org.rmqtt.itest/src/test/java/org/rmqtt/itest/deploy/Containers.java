@@ -1,0 +1,198 @@
+package org.rmqtt.itest.deploy;
+
+import static org.rmqtt.test.support.Await.until;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.IntStream;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Await;
+
+/**
+ * Hosts in network namespaces on one bridge, with dnsmasq as their DNS server. The image's directories are mapped below a directory per
+ * container.
+ */
+final class Containers implements AutoCloseable {
+    private static final long PID = ProcessHandle.current().pid();
+    private static final AtomicInteger NETWORKS = new AtomicInteger();
+
+    private final int number = NETWORKS.incrementAndGet();
+    private final String hub = "rq" + PID + "-" + number;
+    private final String subnet = "10." + (210 + number) + "." + PID % 250 + ".";
+    private final Set<String> namespaces = new LinkedHashSet<>();
+    private final List<Process> processes = new ArrayList<>();
+    private final Path directory;
+    private Process dns;
+
+    Containers(Path directory) {
+        this.directory = directory;
+    }
+
+    void open() throws Exception {
+        namespaces.add(hub);
+        ip("netns add " + hub, "-n " + hub + " link add br0 type bridge", "-n " + hub + " link set br0 up");
+        plug("", hub, 254);
+        Files.writeString(directory.resolve("resolv.conf"), "nameserver " + address(253) + "\n");
+        Path hosts = Files.writeString(directory.resolve("hosts"), "");
+        dns = run(
+                253,
+                "dns",
+                Map.of(),
+                List.of(
+                        "dnsmasq",
+                        "--no-daemon",
+                        "--conf-file=/dev/null",
+                        "--no-resolv",
+                        "--no-hosts",
+                        "--local=/#/",
+                        "--addn-hosts=" + hosts));
+        awaitLog("dns", "read " + hosts);
+    }
+
+    String address(int host) {
+        return subnet + host;
+    }
+
+    /** From now on, a name resolves to exactly these hosts. */
+    void resolve(String name, int... hosts) throws Exception {
+        Files.write(
+                directory.resolve("hosts"),
+                IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
+        Tools.run(directory, "kill", "-HUP", Long.toString(dns.pid()));
+    }
+
+    private void ip(String... commands) throws IOException, InterruptedException {
+        for (String command : commands) {
+            Tools.run(directory, ("ip " + command).split(" "));
+        }
+    }
+
+    private void plug(String in, String device, int host) throws Exception {
+        ip(
+                in + "link add " + device + " type veth peer name port" + host + " netns " + hub,
+                "-n " + hub + " link set port" + host + " master br0 up",
+                in + "addr add " + address(host) + "/24 dev " + device,
+                in + "link set " + device + " up");
+    }
+
+    /** Drops all packets from and to a host, or stops doing so. */
+    void setIsolated(int host, boolean isIsolated) throws Exception {
+        ip("-n " + hub + " link set port" + host + (isIsolated ? " nomaster" : " master br0"));
+    }
+
+    Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
+        String namespace = hub + "-" + host;
+        if (namespaces.add(namespace)) {
+            ip("netns add " + namespace, "-n " + namespace + " link set lo up");
+            plug("-n " + namespace + " ", "eth0", host);
+        }
+        List<String> line = new ArrayList<>(List.of(
+                "ip",
+                "netns",
+                "exec",
+                namespace,
+                "sh",
+                "-ec",
+                "mount --bind resolv.conf /etc/resolv.conf; exec \"$@\"",
+                "sh"));
+        line.addAll(command);
+        ProcessBuilder builder = new ProcessBuilder(line)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve(name + ".log").toFile()));
+        builder.environment().putAll(environment);
+        processes.add(builder.start());
+        return processes.get(processes.size() - 1);
+    }
+
+    /** Runs a command of the image. A container of the same name has the same volumes. */
+    Process runImage(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
+        Path home = Path.of(map(name, "/opt/rmqtt"));
+        if (!Files.exists(home)) {
+            mount(
+                    name,
+                    "/opt/rmqtt/deploy/entrypoint",
+                    Files.readString(BrokerProcess.root().resolve("run/entrypoint")));
+            Tools.run(
+                    home,
+                    "sh",
+                    "-ec",
+                    "mkdir bin plugins; cp -r \"$0/config\" .; ln -s \"$0/run/rmqttd\" bin",
+                    BrokerProcess.root().toString());
+        }
+        Map<String, String> all = new HashMap<>(environment);
+        all.putAll(Map.of(
+                "JAVA_HOME",
+                System.getProperty("java.home"),
+                "RMQTT_CLASS_ARCHIVE",
+                "",
+                "RMQTT_MACHINE",
+                "small",
+                "RMQTT_JAVA_OPTS",
+                "-Xmx256m -XX:TieredStopAtLevel=1",
+                "RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_NODE_DOWN_TIMEOUT",
+                "15s"));
+        return run(
+                host, name, all, command.stream().map(word -> map(name, word)).toList());
+    }
+
+    void mount(String container, String file, String content) throws IOException {
+        Path path = Path.of(map(container, file));
+        Files.createDirectories(path.getParent());
+        Files.writeString(path, map(container, content));
+    }
+
+    private String map(String container, String text) {
+        return text.replaceAll(
+                "/(app|etc|opt|var/lib)/rmqtt",
+                Matcher.quoteReplacement(directory.resolve(container).toString()) + "$0");
+    }
+
+    void awaitLog(String name, String regex) {
+        until(
+                name + " logs " + regex,
+                () -> Files.readString(directory.resolve(name + ".log")),
+                Pattern.compile(regex).asPredicate());
+    }
+
+    Api api(int host, String token) {
+        return new Api("http://" + address(host) + ":6060", "Authorization", "Bearer " + token);
+    }
+
+    /** Waits for status 200, without a token. */
+    void awaitProbe(int host, String path) {
+        Api api = new Api("http://" + address(host) + ":6060");
+        Await.await(path + " succeeds on host " + host)
+                .ignoreExceptionsInstanceOf(IOException.class)
+                .until(() -> api.beside(path).status() == 200);
+    }
+
+    /** Runs {@code mosquitto_pub} or {@code mosquitto_sub} against a host. */
+    String mosquitto(int host, String command) throws Exception {
+        return Tools.run(directory, ("mosquitto_" + command + " -h " + address(host)).split(" "));
+    }
+
+    @Override
+    public void close() throws IOException {
+        processes.forEach(process -> process.destroyForcibly().onExit().join());
+        for (String namespace : namespaces) {
+            new ProcessBuilder("ip", "netns", "delete", namespace)
+                    .start()
+                    .onExit()
+                    .join();
+        }
+    }
+}

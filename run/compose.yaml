@@ -1,0 +1,39 @@
+# Three nodes behind HAProxy. Build the image (see Dockerfile), then:
+#   printf 'CLUSTER_SECRET=%s\nAPI_TOKEN=%s\n' "$(openssl rand -hex 24)" "$(openssl rand -hex 24)" > .env
+#   docker compose up -d
+# To add a node, add a service and a volume. Anyone may publish and subscribe, so the ports are published on loopback only.
+name: rmqtt
+
+x-node: &node
+  image: rmqtt
+  pull_policy: never
+  read_only: true
+  restart: unless-stopped
+  stop_grace_period: 40s
+  networks:
+    default:
+      aliases: [rmqtt]
+  environment:
+    RMQTT_NODE_ID: auto
+    RMQTT_PLUGINS_DEFAULT_STARTUPS: rmqtt-cluster-raft rmqtt-http-api
+    RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_SEEDS: rmqtt
+    RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_EXPECT: 3
+    RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET: ${CLUSTER_SECRET:?see the top of compose.yaml}
+    RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN: ${API_TOKEN:?see the top of compose.yaml}
+    RMQTT_HTTP_LADDR: 0.0.0.0:6060
+    RMQTT_LISTENER_TCP_EXTERNAL_PROXY_PROTOCOL: "true"
+
+services:
+  node1: {<<: *node, volumes: ["node1:/var/lib/rmqtt"]}
+  node2: {<<: *node, volumes: ["node2:/var/lib/rmqtt"]}
+  node3: {<<: *node, volumes: ["node3:/var/lib/rmqtt"]}
+  haproxy:
+    image: haproxy:lts
+    restart: unless-stopped
+    volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
+    ports: ["127.0.0.1:1883:1883", "127.0.0.1:6060:6060"]
+
+volumes:
+  node1:
+  node2:
+  node3:

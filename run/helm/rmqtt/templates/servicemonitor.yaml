@@ -1,0 +1,25 @@
+{{- if .Values.serviceMonitor.enabled }}
+apiVersion: monitoring.coreos.com/v1
+kind: ServiceMonitor
+metadata:
+  name: {{ include "rmqtt.name" . }}
+  labels: {{- include "rmqtt.selector" . | nindent 4 }}
+    {{- with .Values.serviceMonitor.labels }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  selector:
+    matchLabels: {{- include "rmqtt.selector" . | nindent 6 }}
+      app.kubernetes.io/component: nodes
+  endpoints:
+    - port: http
+      interval: {{ .Values.serviceMonitor.interval }}
+      authorization:
+        credentials: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}
+      # Each pod reports only its own metrics.
+      relabelings:
+        - sourceLabels: [__meta_kubernetes_pod_name]
+          regex: .*-([0-9]+)
+          targetLabel: __metrics_path__
+          replacement: /api/v1/metrics/prometheus/$1
+{{- end }}

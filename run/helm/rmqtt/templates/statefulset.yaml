@@ -1,0 +1,113 @@
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ include "rmqtt.name" . }}
+  labels: {{- include "rmqtt.selector" . | nindent 4 }}
+spec:
+  serviceName: {{ include "rmqtt.name" . }}-nodes
+  replicas: {{ .Values.replicaCount }}
+  # The ordinal is the node id.
+  ordinals: {start: 1}
+  # No node is ready without a quorum, so they start together. An update still replaces one pod at a time.
+  podManagementPolicy: Parallel
+  updateStrategy: {type: RollingUpdate}
+  selector:
+    matchLabels: {{- include "rmqtt.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "rmqtt.selector" . | nindent 8 }}
+      annotations:
+        checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum }}
+    spec:
+      terminationGracePeriodSeconds: 40
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      topologySpreadConstraints:
+        - maxSkew: 1
+          topologyKey: kubernetes.io/hostname
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "rmqtt.selector" . | nindent 14 }}
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 999
+        fsGroup: 999
+        fsGroupChangePolicy: OnRootMismatch
+        seccompProfile: {type: RuntimeDefault}
+      containers:
+        - name: rmqtt
+          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          imagePullPolicy: {{ .Values.image.pullPolicy }}
+          securityContext:
+            readOnlyRootFilesystem: true
+            allowPrivilegeEscalation: false
+            capabilities: {drop: [ALL]}
+          command: ["/bin/sh", "-ec"]
+          args:
+            - |
+              # The broker writes changes back to its files, so it gets copies.
+              mkdir -p /var/lib/rmqtt/config/plugins
+              cd /var/lib/rmqtt/config
+              cp /etc/rmqtt-config/*.toml plugins
+              mv plugins/rmqtt.toml .
+              (umask 077; touch passwd)
+              id=${POD_NAME##*-}
+              # Only the first three pods may found a cluster, so no DNS answer can cause a second one.
+              [ "$id" -le 3 ] || export RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_EXPECT=0
+              exec /bin/sh /opt/rmqtt/deploy/entrypoint -f rmqtt.toml --id "$id"
+          env:
+            - name: POD_NAME
+              valueFrom: {fieldRef: {fieldPath: metadata.name}}
+            - name: RMQTT_JAVA_OPTS
+              value: {{ .Values.javaOptions | quote }}
+            - name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET
+              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secret}}
+            - name: RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN
+              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}}
+            {{- with .Values.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+          ports:
+            - {name: mqtt, containerPort: 1883}
+            - {name: http, containerPort: 6060}
+          # A rolling update continues only when every session has all its replicas again.
+          startupProbe:
+            httpGet: {path: /api/v1/health/replicated, port: http}
+            periodSeconds: 2
+            timeoutSeconds: 6
+            failureThreshold: 1800
+          readinessProbe:
+            httpGet: {path: /api/v1/health/ready, port: http}
+            periodSeconds: 5
+            timeoutSeconds: 6
+          livenessProbe:
+            httpGet: {path: /api/v1/health/live, port: http}
+            timeoutSeconds: 6
+            failureThreshold: 6
+          resources: {{ toJson .Values.resources }}
+          volumeMounts:
+            - {name: data, mountPath: /var/lib/rmqtt}
+            - {name: config, mountPath: /etc/rmqtt-config}
+            {{- if .Values.tls.secretName }}
+            - {name: tls, mountPath: /etc/rmqtt-tls}
+            {{- end }}
+      volumes:
+        - name: config
+          configMap: {name: {{ include "rmqtt.name" . }}}
+        {{- with .Values.tls.secretName }}
+        - name: tls
+          secret: {secretName: {{ quote . }}}
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.persistence.storageClass }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests: {storage: {{ .Values.persistence.size }}}

@@ -1,0 +1,57 @@
+replicaCount: 3
+
+image:
+  repository: rmqtt
+  # Default: the chart's appVersion.
+  tag: ""
+  pullPolicy: IfNotPresent
+imagePullSecrets: []
+
+# A Secret with the keys cluster-secret (at least 16 characters) and api-token. If empty, the chart generates one, and reuses it in
+# upgrades. Set it if you deploy through helm template or Argo CD, which would generate new values each time.
+existingSecret: ""
+
+cluster:
+  # Further nodes serve clients, but do not vote.
+  voters: 3
+  # Replicas of each persistent session.
+  sessionReplicas: 2
+  # A pod that is gone for this long is removed from the membership.
+  removeAfter: 5m
+  domain: cluster.local
+
+# Whether clients may connect without a user name. Otherwise, add users in the dashboard.
+allowAnonymous: false
+
+tls:
+  # A kubernetes.io/tls Secret, which opens port 8883. A renewed certificate is loaded without a restart.
+  secretName: ""
+  # Requires client certificates that the Secret's ca.crt has issued.
+  requireClientCertificate: false
+
+# Further lines for rmqtt.toml. To override a key that the chart sets, use env.
+config: ""
+# Further plug-ins to start, each with the content of its file, as in rmqtt-sys-topic: 'publish_interval = "10s"'.
+plugins: {}
+env: []
+javaOptions: -XX:MaxRAMPercentage=70
+
+service:
+  type: ClusterIP
+  annotations: {}
+
+persistence:
+  size: 10Gi
+  storageClass: ""
+
+# Needs the Prometheus Operator.
+serviceMonitor:
+  enabled: false
+  interval: 30s
+  labels: {}
+
+resources:
+  requests: {cpu: 500m, memory: 1Gi}
+  limits: {memory: 2Gi}
+nodeSelector: {}
+tolerations: []
