@@ -3,12 +3,16 @@ package org.rmqtt.auth.sql;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
+import java.sql.Driver;
+import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
 import javax.sql.DataSource;
 import org.mariadb.jdbc.MariaDbDataSource;
 import org.postgresql.ds.PGSimpleDataSource;
@@ -57,8 +61,9 @@ final class Database implements AutoCloseable {
     /** No message quotes the URL, which may have a password. */
     private static DataSource source(String url) {
         try {
+            deregisterDrivers();
             if (url.startsWith("jdbc:postgresql:")) {
-                PGSimpleDataSource source = new PGSimpleDataSource();
+                PGSimpleDataSource source = new PostgresSource();
                 source.setUrl(url);
                 return source;
             } else if (url.startsWith("jdbc:mariadb:")) {
@@ -68,6 +73,29 @@ final class Database implements AutoCloseable {
             throw new IllegalArgumentException("url is not valid for its driver");
         }
         throw new IllegalArgumentException("url must begin with jdbc:postgresql:// or jdbc:mariadb://");
+    }
+
+    /** A driver registers itself when it is loaded, which would pin this bundle's class loader after an update. */
+    private static void deregisterDrivers() throws SQLException {
+        Set<Class<?>> own = Set.of(new org.postgresql.Driver().getClass(), new org.mariadb.jdbc.Driver().getClass());
+        for (Driver registered : DriverManager.drivers().toList()) {
+            if (own.contains(registered.getClass())) {
+                DriverManager.deregisterDriver(registered);
+            }
+        }
+    }
+
+    /** Connects without {@link DriverManager}. */
+    private static final class PostgresSource extends PGSimpleDataSource {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public Connection getConnection(String user, String password) throws SQLException {
+            Properties credentials = new Properties();
+            Optional.ofNullable(user).ifPresent(value -> credentials.put("user", value));
+            Optional.ofNullable(password).ifPresent(value -> credentials.put("password", value));
+            return new org.postgresql.Driver().connect(getUrl(), credentials);
+        }
     }
 
     /** All that the answer for a client depends on. */

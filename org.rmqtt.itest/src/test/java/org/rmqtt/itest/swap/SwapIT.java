@@ -30,7 +30,7 @@ import org.rmqtt.test.support.Await;
  */
 @Tag("soak")
 class SwapIT {
-    private static final int CYCLES = Integer.getInteger("rmqtt.swap.cycles", 30);
+    private static final int CYCLES = Integer.getInteger("rmqtt.swap.cycles", 150);
     private static final int CLUSTER_CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
     private static final String API = "rmqtt-http-api";
     private static final String RAFT = "org.rmqtt.cluster.raft";
