@@ -45,6 +45,10 @@
     <module>org.rmqtt.bridge.nats</module>
     <module>org.rmqtt.bridge.reductstore</module>
     <module>org.rmqtt.bridge.pulsar</module>
+    <module>org.rmqtt.expression</module>
+    <module>org.rmqtt.bridge.sql</module>
+    <module>org.rmqtt.bridge.http</module>
+    <module>org.rmqtt.republish</module>
     <module>org.rmqtt.session.storage</module>
     <module>org.rmqtt.session.storage.redis</module>
     <module>org.rmqtt.message.storage</module>

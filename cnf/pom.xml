@@ -96,6 +96,8 @@
     <snappy.version>1.1.10.12</snappy.version>
     <roaringbitmap.version>1.6.30</roaringbitmap.version>
     <jedis.version>8.0.2</jedis.version>
+    <cel.version>0.15.0</cel.version>
+    <jackson-core.version>2.23.0</jackson-core.version>
     <re2j.version>1.8</re2j.version>
     <jackson.version>2.21.7</jackson.version>
     <jose4j.version>0.9.7</jose4j.version>

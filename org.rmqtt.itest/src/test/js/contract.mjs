@@ -21,6 +21,7 @@ const bodies = {
   set_plugin_config: { publish_interval: "1m" },
   set_cluster_plugin_config: { publish_interval: "1m" },
   test_bridge_settings: { plugin: "rmqtt-bridge-egress-mqtt", bridge: { server: new URL(url).host, connect_timeout: "500ms" } },
+  preview_bridge: { plugin: "rmqtt-republish", bridge: { "entries.0.local.topic_filter": "a", "entries.0.remote.topic": "b" }, topic: "a" },
   set_leader: { node_id: 1 },
   set_cluster_node: { grpc_addr: "127.0.0.1:1", raft_addr: "127.0.0.1:2" },
   start_rebalancing: { node_id: 1 },

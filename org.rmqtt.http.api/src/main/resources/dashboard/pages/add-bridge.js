@@ -1,13 +1,14 @@
-// The dialog that adds a bridge: a kind, five fields, and the other keys of its plug-in folded away.
+// The dialog that adds a bridge: a kind, its main fields, and the other keys of its plug-in folded away.
 import { call, caller, everywhere, get } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { area, ask, choice, field } from "/dashboard/forms.js";
+import { previewBox } from "/dashboard/pages/bridge-preview.js";
 import { answering, startEverywhere } from "/dashboard/pages/plugins.js";
 import { changes, control, hint } from "/dashboard/pages/settings.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const CREDENTIAL = /username$|password$|token$|^auth\.|cert|client_key|tls|ssl|sasl|security/;
-const SYSTEMS = { mqtt: "MQTT", kafka: "Kafka", nats: "NATS", pulsar: "Pulsar", reductstore: "ReductStore" };
+const SYSTEMS = { mqtt: "MQTT", kafka: "Kafka", nats: "NATS", pulsar: "Pulsar", reductstore: "ReductStore", sql: "SQL", influxdb: "InfluxDB", http: "HTTP" };
 
 const needed = (key, text, placeholder) => field(key, text, { required: true, placeholder });
 const preset = (key, text, value) => field(key, text, { required: true, value });
@@ -16,7 +17,17 @@ const version = () => choice("mqtt_ver", "MQTT version", [["v5", "5.0"], ["v4", 
 const REMOTE = "entries.0.remote.topic";
 const LOCAL = "entries.0.local.topic";
 
-// The four fields after the name.
+const condition = () => field("entries.0.local.when", "Condition (optional)", { placeholder: "payload.value > 30" });
+const reshaped = () => field("entries.0.remote.payload", "Payload expression (optional)", { placeholder: "{'device': levels[1], 'value': payload.value}" });
+
+// A field whose name ends in a dot has one key below that name per line.
+function pairs(key, text, placeholder) {
+  const lines = area(`entries.0.remote.${key}.`, text, "", 3);
+  lines.control.placeholder = placeholder;
+  return lines;
+}
+
+// The fields after the name.
 const KINDS = {
   "egress-mqtt": () => [needed("server", "Server", "tcp://host:1883"), filter(), preset(REMOTE, "Remote topic", "${local.topic}"), version()],
   "ingress-mqtt": () => [
@@ -67,6 +78,25 @@ const KINDS = {
     needed("entries.0.remote.bucket", "Bucket", "plant"),
     needed("entries.0.remote.entry", "Entry", "sensors"),
   ],
+  "egress-sql": () => [
+    needed("url", "Server", "jdbc:postgresql://host:5432/plant"),
+    filter(),
+    condition(),
+    preset("entries.0.remote.table", "Table", "mqtt_messages"),
+    pairs("columns", "Columns (optional)", "at = timestamp\ndevice = levels[1]\nvalue = payload.value"),
+  ],
+  "egress-influxdb": () => [
+    needed("url", "Server", "http://host:8086"),
+    field("database", "Database (v1)"),
+    field("org", "Organization (v2)"),
+    field("bucket", "Bucket"),
+    filter(),
+    condition(),
+    pairs("tags", "Tags", "device = levels[1]"),
+    pairs("fields", "Fields", "value = payload.value"),
+  ],
+  "egress-http": () => [needed("url", "Server", "https://host/messages"), filter(), condition(), reshaped()],
+  republish: () => [filter(), condition(), needed(REMOTE, "Local topic", "alerts/${level.2}"), reshaped()],
 };
 
 // As in the shipped examples: with the defaults of these keys, incoming messages would expire or have QoS 0.
@@ -87,25 +117,27 @@ const KAFKA = ["security.protocol", "sasl.mechanism", "sasl.username", "sasl.pas
   options: [],
 }));
 
-const pluginOf = (kind) => "rmqtt-bridge-" + kind;
+const pluginOf = (kind) => (kind === "republish" ? "rmqtt-" : "rmqtt-bridge-") + kind;
 
 async function settingsOf(kind, shown) {
   const described = (await get(`/plugins/${caller.node_id}/${pluginOf(kind)}/settings`))
     .filter(({ key }) => /^bridges\.0\.(?!entries\.[1-9]|enable$)/.test(key))
     .map((each) => ({ ...each, key: each.key.slice("bridges.0.".length) }));
   return [...described, ...(kind.endsWith("kafka") ? KAFKA : [])]
-    .filter(({ key }) => !shown.includes(key))
+    .filter(({ key }) => !shown.some((name) => (name.endsWith(".") ? key.startsWith(name) : key === name)))
     .map((each) => ({ ...each, name: each.key, text: each.defaults.join("\n") }));
 }
 
-function otherKeys(text) {
+function otherKeys(text, prefix = "") {
   const pair = (line) => {
     const at = line.indexOf("=");
     if (at < 1) throw new Error(t("Expected key = value, but found: {0}", line));
-    return [line.slice(0, at).trim(), line.slice(at + 1).trim().replace(/^"(.*)"$/, "$1")];
+    return [prefix + line.slice(0, at).trim(), line.slice(at + 1).trim().replace(/^"(.*)"$/, "$1")];
   };
   return Object.fromEntries(text.split("\n").filter((line) => line.trim()).map(pair));
 }
+
+const keysOf = (name, text) => (name.endsWith(".") ? Object.entries(otherKeys(text, name)) : text ? [[name, text]] : []);
 
 // The index of a new [[bridges]] table: after those of every node. A bridge that this dialog has already written keeps its index.
 async function freeIndex(plugin, name, isRetry) {
@@ -122,7 +154,8 @@ export async function addBridge() {
   const installed = (await get("/plugins/" + caller.node_id)).map((plugin) => plugin.name);
   const kinds = Object.keys(KINDS).filter((kind) => installed.includes(pluginOf(kind)));
   if (!kinds.length) throw new Error(t("No bridge plug-in is installed."));
-  const label = (kind) => t(kind.startsWith("egress") ? "Send to {0} (egress)" : "Receive from {0} (ingress)", SYSTEMS[kind.split("-")[1]]);
+  const label = (kind) =>
+    kind === "republish" ? t("Republish to a local topic") : t(kind.startsWith("egress") ? "Send to {0} (egress)" : "Receive from {0} (ingress)", SYSTEMS[kind.split("-")[1]]);
   const select = choice(":kind", "Kind", kinds.map((kind) => [kind, label(kind)]));
   const body = el("div", { class: "stack" });
   const written = new Set();
@@ -145,7 +178,7 @@ export async function addBridge() {
 
   const bridgeOf = (entered) => ({
     enable: true,
-    ...Object.fromEntries(current.keys.map((key) => [key, entered[key].trim()]).filter(([, value]) => value)),
+    ...Object.fromEntries(current.keys.flatMap((key) => keysOf(key, entered[key].trim()))),
     ...changes(current.settings, entered),
     ...otherKeys(entered[":others"]),
   });
@@ -168,5 +201,6 @@ export async function addBridge() {
   // if the keys of a kind cannot be loaded, the fields of the kind before stay, and so does its name
   select.control.onchange = ({ target }) => turnTo(target.value).catch(() => (target.value = kinds.find((kind) => pluginOf(kind) === current.plugin)));
   await turnTo(kinds[0]);
-  ask(t("Add a bridge"), "Save", save, [select, needed("name", "Name", "cloud"), body], { "Test the connection": test });
+  const preview = previewBox((entered) => ({ plugin: current.plugin, bridge: bridgeOf(entered) }));
+  ask(t("Add a bridge"), "Save", save, [select, needed("name", "Name", "cloud"), body, preview], { "Test the connection": test });
 }

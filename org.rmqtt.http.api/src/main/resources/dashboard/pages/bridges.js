@@ -22,7 +22,7 @@ function buttons(row) {
 
 function card(row) {
   const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", node.node_id));
-  const isOut = row.plugin.includes("egress") || row.sent + row.queue_messages > 0;
+  const isOut = !row.plugin.includes("ingress") || row.sent + row.queue_messages > 0;
   const loss = (count) => el("span", { class: count > 0 && "bad" }, number(count));
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
   return el(
@@ -38,6 +38,7 @@ function card(row) {
       Latency: duration(row.latency_millis),
       Refused: loss(row.refused),
       Dropped: loss(row.dropped),
+      "Filtered out": row.filtered,
       "Loops prevented": row.looped,
     }),
     may("operate") && buttons(row),

@@ -18,6 +18,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.expression.Variables;
 
 /** A message of another system while its headers are read. A header that makes no sense is left out; the message is not. */
 public final class Arrival {
@@ -30,6 +31,7 @@ public final class Arrival {
     private byte[] payload;
     private Origin origin;
     private MessageProperties properties;
+    private Variables variables;
 
     Arrival(String remoteTopic, byte[] payload, Origin origin) {
         this.remoteTopic = remoteTopic;
@@ -86,6 +88,7 @@ public final class Arrival {
     /** Only this is to be published. */
     public void payload(byte[] part) {
         payload = part;
+        variables = null;
     }
 
     /** The value of {@code remote.topic} or {@code remote.properties.NAME}; empty if there is none. */
@@ -146,6 +149,14 @@ public final class Arrival {
                 getsExpiry ? its.withExpiry(expirySeconds) : its,
                 from,
                 System.currentTimeMillis());
+    }
+
+    /** The same for all entries: the remote topic, and the QoS and RETAIN flag of the first local message. */
+    Variables variables(Message local) {
+        if (variables == null) {
+            variables = Mapping.variables(local.withTopic(remoteTopic));
+        }
+        return variables;
     }
 
     Message raw() {

@@ -10,6 +10,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -351,7 +352,15 @@ final class Bridge implements BridgeControl {
     }
 
     private String server() {
-        return Words.servers(site.settings().text(site.settings().has("server") ? "server" : "servers"));
+        Table settings = site.settings();
+        if (settings.has("url")) {
+            return settings.text("url").replaceFirst("(?s)\\?.*", "");
+        }
+        return Stream.of("server", "servers")
+                .filter(settings::has)
+                .findFirst()
+                .map(key -> Words.servers(settings.text(key)))
+                .orElse("local");
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.rmqtt.bridge;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -28,6 +30,7 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.slf4j.Logger;
@@ -73,6 +76,11 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                         .map(entry -> Route.of(entry, false))
                         .toList()
                 : List.of();
+    }
+
+    /** What a preview shows of an outgoing message; it throws what {@link Link#send} would. */
+    protected String describe(Table bridge, Parcel parcel) {
+        return new String(parcel.payload(), UTF_8);
     }
 
     /** Whether the other side gives each message to one of those who read, so that all nodes may. */
@@ -179,6 +187,16 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
             }
             Thread.currentThread().setContextClassLoader(before);
         }
+    }
+
+    @Override
+    public List<BridgeTester.Preview> preview(
+            BundleContext context, BrokerRuntime broker, Map<String, Object> properties, Message message) {
+        Table bridge = testSettings(properties);
+        return name.contains("-ingress-")
+                ? Previews.incoming(bridge, message)
+                : Previews.outgoing(
+                        this, new Site(context, broker, name, bridge, new Meters(name + "/test"), () -> {}), message);
     }
 
     /** The settings with short timeouts, since somebody waits for the result. */

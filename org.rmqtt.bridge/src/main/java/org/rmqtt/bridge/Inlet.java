@@ -3,7 +3,9 @@ package org.rmqtt.bridge;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -32,6 +34,7 @@ public final class Inlet {
     private final long expirySeconds;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final List<Thread> readers = new CopyOnWriteArrayList<>();
+    private final Map<String, Mapping> mappings = new ConcurrentHashMap<>();
     private volatile boolean isEnding;
     private Publisher publisher;
     private boolean isClosed;
@@ -89,16 +92,33 @@ public final class Inlet {
 
     /** Publishes a message. One that cannot be one is refused, and one that has come back is left out. */
     public void take(Arrival arrival, String topic, QoS qos, boolean retain) {
+        take(arrival, Mapping.NONE, topic, qos, retain);
+    }
+
+    /** The compiled expressions of an entry. */
+    public Mapping mapping(Table entry) {
+        return mappings.computeIfAbsent(entry.path(), path -> Mapping.of(entry));
+    }
+
+    /** Publishes a message if an entry's expressions accept it. */
+    public void take(Arrival arrival, Mapping mapping, String topic, QoS qos, boolean retain) {
         try {
             Message message = arrival.message(topic, qos, retain, expirySeconds);
             if (Trail.isEcho(message) || site.trail().hasPassed(message)) {
                 site.meters().add(Meters.Count.LOOPED, 1);
                 return;
             }
-            publish(site.trail().mark(message), arrival.delay()).thenRun(() -> {
-                site.meters().add(Meters.Count.RECEIVED, 1);
-                site.meters().waited(message.createdMillis());
-            });
+            Map<String, Object> results =
+                    mapping == Mapping.NONE ? Map.of() : mapping.evaluate(arrival.variables(message));
+            if (results == null) {
+                site.meters().add(Meters.Count.FILTERED, 1);
+                return;
+            }
+            publish(site.trail().mark(mapping.reshape(message, results)), arrival.delay())
+                    .thenRun(() -> {
+                        site.meters().add(Meters.Count.RECEIVED, 1);
+                        site.meters().waited(message.createdMillis());
+                    });
         } catch (IllegalArgumentException e) {
             refuse(arrival, Words.of(e));
         }
@@ -109,6 +129,7 @@ public final class Inlet {
         if (arrival.payload().length > 0 || entry.flag("local.allow_empty_forward")) {
             take(
                     arrival,
+                    mapping(entry),
                     topic,
                     entry.has("local.qos")
                             ? QoS.of(entry.number("local.qos"))
@@ -118,6 +139,30 @@ public final class Inlet {
                             : arrival.retain().orElse(false));
         }
         awaitRoom();
+    }
+
+    /** Publishes an outgoing message in this broker, unless it has had that topic before, and then settles its parcel. */
+    public void republish(Parcel parcel, String topic, QoS qos, boolean retain) {
+        Message source = site.trail().mark(parcel.message());
+        Origin from = source.origin();
+        Message message = new Message(
+                topic,
+                parcel.payload(),
+                qos,
+                retain,
+                source.properties(),
+                new Origin(
+                        Origin.Kind.SYSTEM,
+                        site.runtime().nodeId(),
+                        from.clientId(),
+                        from.username(),
+                        from.remoteAddress()),
+                source.createdMillis());
+        if (Trail.isEcho(message)) {
+            parcel.looped();
+        } else {
+            publish(message, Duration.ZERO).thenRun(parcel::delivered);
+        }
     }
 
     /** A message is of no use. */
@@ -138,7 +183,7 @@ public final class Inlet {
         List<UserProperty> users = new ArrayList<>(List.of(
                 new UserProperty("bridge", site.name()),
                 new UserProperty("topic", message.topic()),
-                new UserProperty("reason", Words.line(why)),
+                new UserProperty("reason", Words.line(why).replaceAll("[\\p{Cc}\\p{Cn}\\p{Cs}]", "?")),
                 new UserProperty(Trail.NAME, site.trail().extend(message))));
         had.userProperties().stream()
                 .filter(user -> !user.name().equals(Trail.NAME))

@@ -22,6 +22,7 @@ final class Meters {
         REFUSED,
         DROPPED,
         LOOPED,
+        FILTERED,
         FAILURES
     }
 

@@ -10,6 +10,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.expression.Variables;
 
 /**
  * The messages of a bridge between its feed and the answer of the other side; the window of the feed bounds them. Confined
@@ -58,7 +59,7 @@ final class Outlet {
         }
 
         void refuse(Parcel parcel, String why) {
-            site.inlet().deadLetter(parcel.message(), why).thenRun(() -> settle(parcel, Meters.Count.REFUSED));
+            site.inlet().deadLetter(parcel.published, why).thenRun(() -> settle(parcel, Meters.Count.REFUSED));
         }
 
         private synchronized List<Parcel> unanswered() {
@@ -113,6 +114,10 @@ final class Outlet {
             parcel.load.settle(parcel, Meters.Count.DROPPED);
             return true;
         }
+        if (parcel.failure != null) {
+            parcel.refused(parcel.failure);
+            return true;
+        }
         try {
             if (!link.send(parcel)) {
                 return false;
@@ -143,13 +148,7 @@ final class Outlet {
                 site.meters().add(Meters.Count.LOOPED, 1);
                 continue;
             }
-            int before = load.parcels.size();
-            for (int i = 0; i < routes.size(); i++) {
-                if (Topics.matches(routes.get(i).filter(), message.topic())) {
-                    load.parcels.add(new Parcel(load, place, message, i, routes.get(i)));
-                }
-            }
-            if (load.parcels.size() == before) {
+            if (!route(load, place, message)) {
                 // its entry has gone while it waited
                 site.meters().add(Meters.Count.DROPPED, 1);
             }
@@ -161,6 +160,36 @@ final class Outlet {
             loads.add(load);
             unsent.addAll(load.parcels);
         }
+    }
+
+    /** Adds a parcel for each entry that accepts a message; returns whether any topic filter matches. */
+    private boolean route(Load load, int place, Message message) {
+        boolean isMatched = false;
+        Variables variables = null;
+        for (int i = 0; i < routes.size(); i++) {
+            Route route = routes.get(i);
+            if (!Topics.matches(route.filter(), message.topic())) {
+                continue;
+            }
+            isMatched = true;
+            Parcel parcel = new Parcel(load, place, message, i, route);
+            if (route.mapping() != Mapping.NONE) {
+                variables = variables == null ? Mapping.variables(message) : variables;
+                if (!parcel.map(variables)) {
+                    site.meters().add(Meters.Count.FILTERED, 1);
+                    continue;
+                }
+            }
+            load.parcels.add(parcel);
+        }
+        return isMatched;
+    }
+
+    /** The parcels that a message would become. They must not be settled. */
+    List<Parcel> preview(Message message) {
+        Load load = new Load(null);
+        route(load, 0, message);
+        return load.parcels;
     }
 
     /**

@@ -1,7 +1,9 @@
 package org.rmqtt.bridge;
 
+import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.expression.Variables;
 
 /** One message on its way out by one route. What has become of it may be told on any thread; the first word counts. */
 public final class Parcel {
@@ -9,7 +11,14 @@ public final class Parcel {
     /** The place of the message in its batch. */
     final int place;
 
-    private final Message message;
+    /** The message as it was published. */
+    final Message published;
+
+    /** Why the expressions have failed; null if they have not. */
+    String failure;
+
+    private Message message;
+    private Map<String, Object> results = Map.of();
     private final int index;
     private final Route route;
     /** Guarded by the load. */
@@ -22,11 +31,36 @@ public final class Parcel {
         this.load = load;
         this.place = place;
         this.message = message;
+        this.published = message;
         this.index = index;
         this.route = route;
     }
 
-    /** The message as it was published. */
+    /** Evaluates the entry's expressions; returns false if the message is filtered out. */
+    boolean map(Variables variables) {
+        try {
+            results = route.mapping().evaluate(variables);
+            if (results == null) {
+                return false;
+            }
+            message = route.mapping().reshape(published, results);
+        } catch (IllegalArgumentException e) {
+            failure = e.getMessage();
+        }
+        return true;
+    }
+
+    /** The results of the entry's expressions by key. A result may be null. */
+    public Map<String, Object> results() {
+        return results;
+    }
+
+    /** The message as one JSON object. */
+    public byte[] envelope() {
+        return Envelope.of(this);
+    }
+
+    /** The message, with the payload of the entry's expression if it has one. */
     public Message message() {
         return message;
     }

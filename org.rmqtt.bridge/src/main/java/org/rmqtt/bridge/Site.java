@@ -5,9 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
 import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
@@ -162,6 +165,15 @@ public final class Site {
     /** How many messages have not been passed on because they had been here before. */
     public long looped() {
         return meters.counters().get("looped");
+    }
+
+    /** The id of the Raft cluster whose nodes take turns at this bridge; empty if the queue is this node's own. Blocks briefly. */
+    public String sharedCluster() throws InterruptedException, ExecutionException {
+        if (settings.flag("on_every_node")) {
+            return "";
+        }
+        ClusterView cluster = runtime.cluster().toCompletableFuture().get();
+        return cluster.logState().equals(Broadcast.STATE) ? "" : cluster.clusterId();
     }
 
     /** The data directory of this node. */

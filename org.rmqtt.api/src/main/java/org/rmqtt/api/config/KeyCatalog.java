@@ -32,7 +32,8 @@ public interface KeyCatalog {
         String text = value instanceof Object[] list ? Arrays.toString(list) : String.valueOf(value);
         return isSecret(key)
                 || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@")
-                || key.matches("bridges\\.\\d+\\.server") && text.contains("?");
+                || key.matches("bridges\\.\\d+\\.server") && text.contains("?")
+                || key.matches("bridges\\.\\d+\\.url") && text.matches("(?s).*[@?;].*");
     }
 
     /**

@@ -196,7 +196,7 @@ log.dirs=data
         return flood.join();
     }
 
-    private static Path file(BrokerUnderTest.Running broker, String kind) {
+    static Path file(BrokerUnderTest.Running broker, String kind) {
         return broker.broker()
                 .folder()
                 .resolve(broker.broker().name() + "/plugins/rmqtt-bridge-egress-" + kind + ".toml");
@@ -220,14 +220,14 @@ entries = [{local.topic_filter = '%s', remote.topic = 'bench'}]
         await(broker, "GET", "/subscriptions", answer -> answer.contains(load.filter()));
     }
 
-    private static void end(BrokerUnderTest.Running broker, String kind) throws IOException {
+    static void end(BrokerUnderTest.Running broker, String kind) throws IOException {
         await(broker, "DELETE", "/bridges/rmqtt-bridge-egress-" + kind + "/default/queue", "{\"dropped\":0}"::equals);
         Files.writeString(file(broker, kind), "# none\n");
         await(broker, "GET", "/clients", answer -> !answer.contains("$rmqtt/feed"));
         broker.settle();
     }
 
-    private static void await(BrokerUnderTest.Running broker, String method, String path, Predicate<String> wanted)
+    static void await(BrokerUnderTest.Running broker, String method, String path, Predicate<String> wanted)
             throws IOException {
         HttpRequest request = HttpRequest.newBuilder(URI.create(
                         "http://127.0.0.1:" + (broker.broker().port() + Brokers.HTTP_PORTS) + "/api/v1" + path))

@@ -55,8 +55,16 @@ final class Brokers {
                 case "rmqtt-ram" ->
                     brokers.add(rmqtt(name, port, Map.of("rmqtt-session-storage", "storage.type = \"ram\"\n")));
                 case "rmqtt-bridge" ->
-                    brokers.add(
-                            rmqtt(name, port, Map.of("rmqtt-bridge-egress-mqtt", "", "rmqtt-bridge-egress-kafka", "")));
+                    brokers.add(rmqtt(
+                            name,
+                            port,
+                            Map.of(
+                                    "rmqtt-bridge-egress-mqtt",
+                                    "",
+                                    "rmqtt-bridge-egress-kafka",
+                                    "",
+                                    "rmqtt-bridge-egress-sql",
+                                    "")));
                 case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "rmqtt-tls", "rmqtt-small" -> brokers.add(rmqtt(name, port, Map.of()));

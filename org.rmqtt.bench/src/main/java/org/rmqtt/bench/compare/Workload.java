@@ -81,6 +81,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                                 DurableWorkloads::crash),
                         new Workload("bridge-mqtt", false, BRIDGING, BridgeWorkloads::mqtt),
                         new Workload("bridge-kafka", false, BRIDGING, BridgeWorkloads::kafka),
+                        new Workload("sql", false, BRIDGING, SqlWorkload::run),
                         new Workload("bridge-dead", false, BRIDGING, BridgeWorkloads::dead),
                         new Workload(
                                 "start",

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.bridge.Mapping;
 import org.rmqtt.bridge.settings.Placeholders;
 import org.rmqtt.bridge.settings.TopicLine;
 
@@ -17,7 +18,8 @@ record InRule(
         UnaryOperator<String> topic,
         Integer localQos,
         Boolean retain,
-        boolean takesEmpty) {
+        boolean takesEmpty,
+        Mapping mapping) {
 
     static List<InRule> of(Table bridge, boolean withEntries) {
         return Stream.concat(
@@ -39,7 +41,8 @@ record InRule(
                 remote -> topic.fill(name -> remote),
                 entry.number("local.qos"),
                 entry.flag("local.retain"),
-                entry.flag("local.allow_empty_forward"));
+                entry.flag("local.allow_empty_forward"),
+                Mapping.of(entry));
     }
 
     private static InRule ofLine(TopicLine line) {
@@ -51,7 +54,8 @@ record InRule(
                 remote -> exchange(remote, line.remotePrefix(), line.localPrefix()),
                 null,
                 null,
-                true);
+                true,
+                Mapping.NONE);
     }
 
     /** {@code a/#} matches {@code a}, which is shorter than its prefix. */

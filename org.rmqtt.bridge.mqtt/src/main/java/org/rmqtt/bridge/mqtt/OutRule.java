@@ -57,7 +57,11 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                         Topics.common(rule.localFilter(), route.filter()).isPresent());
         return overlaps && !Boolean.FALSE.equals(retain)
                 ? new OutRule(
-                        new Route(route.filter(), false, route.skipLevels(), route.isJson()), topic, qos, retain, true)
+                        new Route(route.filter(), false, route.skipLevels(), route.isJson(), route.mapping()),
+                        topic,
+                        qos,
+                        retain,
+                        true)
                 : this;
     }
 }

@@ -257,12 +257,12 @@ final class Receiving {
     private void take(Arrival arrival, InRule rule, String topic, QoS qos, boolean retain) {
         QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
         if (!retain) {
-            inlet.take(arrival, topic, localQos, false);
+            inlet.take(arrival, rule.mapping(), topic, localQos, false);
             return;
         }
         retained.received(topic, isSuperseded -> {
             if (!isSuperseded || !hasSubAck) {
-                inlet.take(arrival, topic, localQos, !isSuperseded);
+                inlet.take(arrival, rule.mapping(), topic, localQos, !isSuperseded);
             }
         });
     }

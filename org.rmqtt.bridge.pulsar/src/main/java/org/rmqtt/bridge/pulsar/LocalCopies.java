@@ -74,7 +74,12 @@ final class LocalCopies {
                 .reduce(QoS::min)
                 .orElse(QoS.AT_MOST_ONCE);
         for (String name : isUnwanted(arrival) ? List.<String>of() : names) {
-            inlet.take(arrival, name, qos, arrival.retain().orElse(Boolean.TRUE.equals(entry.flag("local.retain"))));
+            inlet.take(
+                    arrival,
+                    inlet.mapping(entry),
+                    name,
+                    qos,
+                    arrival.retain().orElse(Boolean.TRUE.equals(entry.flag("local.retain"))));
             inlet.awaitRoom();
         }
     }

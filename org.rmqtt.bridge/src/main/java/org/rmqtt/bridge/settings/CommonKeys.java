@@ -16,6 +16,7 @@ import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.expression.Expression;
 
 /** The keys that several kinds of bridge have. docs/bridges.md says what they mean. */
 final class CommonKeys {
@@ -90,6 +91,15 @@ final class CommonKeys {
                         name = "entries.#.local.topic_filter",
                         required = true,
                         takes = @Takes(check = LocalFilter.class, expected = "a topic filter without $share")),
+                @Key(name = "entries.#.local.when", takes = @Takes(check = Condition.class))
+            })
+    interface Selection {}
+
+    @MoreKeys(
+            include = Selection.class,
+            prefix = BRIDGE,
+            keys = {
+                @Key(name = "entries.#.remote.payload", takes = @Takes(check = Value.class)),
                 @Key(
                         name = "entries.#.remote.skip_levels",
                         type = int.class,
@@ -106,6 +116,8 @@ final class CommonKeys {
                         name = "expiry_interval",
                         absent = "5m",
                         takes = @Takes(value = DURATION, from = "0", to = ALWAYS)),
+                @Key(name = "entries.#.remote.when", takes = @Takes(check = Condition.class)),
+                @Key(name = "entries.#.local.payload", takes = @Takes(check = Value.class)),
                 @Key(name = "entries.#.local.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
                 @Key(name = "entries.#.local.retain", type = boolean.class),
                 @Key(name = "entries.#.local.allow_empty_forward", type = boolean.class, absent = "true")
@@ -155,6 +167,29 @@ final class CommonKeys {
         @Override
         public boolean test(String text) {
             return Placeholders.check(text, Placeholders.OF_MESSAGE);
+        }
+    }
+
+    static final class Condition implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return compiles(text, true);
+        }
+    }
+
+    static final class Value implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return compiles(text, false);
+        }
+    }
+
+    private static boolean compiles(String text, boolean isCondition) {
+        try {
+            return (isCondition ? Expression.condition(text) : new Expression(text)) != null;
+        } catch (NoClassDefFoundError e) {
+            throw new IllegalArgumentException(
+                    "expressions need org.rmqtt.expression, which the embedded broker does not include", e);
         }
     }
 }

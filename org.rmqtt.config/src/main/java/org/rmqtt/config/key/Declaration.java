@@ -12,6 +12,9 @@ import org.rmqtt.api.config.MoreKeys;
 
 /** One clause of the header {@value MoreKeys#HEADER}: a plug-in and its settings interface, which is loaded on first use. Thread-safe. */
 public final class Declaration {
+    /** Names a shipped, self-contained bundle whose package of the same name the checks of a shipped jar may use. */
+    private static final String LIBRARY = "RMQTT-Keys-Library";
+
     private static final String ALWAYS = "configuration=always";
     private static final String LISTED = "configuration=listed";
 
@@ -36,11 +39,18 @@ public final class Declaration {
     }
 
     /** The clauses in the manifest of a jar. */
-    static List<Declaration> of(BundleJar jar) throws IOException {
+    static List<Declaration> of(BundleJar jar, List<? extends BundleJar> libraries) throws IOException {
         Attributes headers = jar.headers();
         List<Declaration> all = new ArrayList<>();
         if (headers.getValue(MoreKeys.HEADER) != null) {
-            JarClasses classes = new JarClasses(jar);
+            String name = headers.getValue(LIBRARY);
+            JarClasses classes = new JarClasses(
+                    jar,
+                    libraries.stream()
+                            .filter(each -> name != null && each.name().startsWith(name + "-"))
+                            .findAny()
+                            .map(each -> new LibraryClasses(name, each))
+                            .orElse(null));
             for (String clause : headers.getValue(MoreKeys.HEADER).split(",")) {
                 all.add(new Declaration(classes, clause, headers.getValue(PluginRegistry.HEADER)));
             }
@@ -92,13 +102,20 @@ public final class Declaration {
     private static final class JarClasses extends ClassLoader {
         private final BundleJar jar;
 
-        JarClasses(BundleJar jar) {
+        /** Null if there is none. */
+        private final LibraryClasses library;
+
+        JarClasses(BundleJar jar, LibraryClasses library) {
             super(MoreKeys.class.getClassLoader());
+            this.library = library;
             this.jar = jar;
         }
 
         @Override
         protected Class<?> findClass(String name) throws ClassNotFoundException {
+            if (library != null && library.exports(name)) {
+                return library.loadClass(name);
+            }
             try {
                 byte[] bytes = jar.read(name.replace('.', '/') + ".class");
                 return bytes == null

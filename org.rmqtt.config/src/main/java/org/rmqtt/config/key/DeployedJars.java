@@ -63,7 +63,7 @@ final class DeployedJars {
         BundleJar jar = new BundleJar.Unpacked(file.toPath());
         List<Declaration> declarations;
         try {
-            declarations = Declaration.of(jar);
+            declarations = Declaration.of(jar, List.of());
         } catch (IOException | IllegalArgumentException e) {
             return new Jar(stamp, List.of(), Declaration.unreadable(jar, e).getMessage());
         }

@@ -119,7 +119,7 @@ public final class PluginCatalog {
             Map<String, Declaration> all = new TreeMap<>();
             for (BundleJar jar : jars) {
                 try {
-                    Declaration.of(jar).forEach(each -> all.put(each.plugin(), each));
+                    Declaration.of(jar, jars).forEach(each -> all.put(each.plugin(), each));
                 } catch (IOException e) {
                     throw Declaration.unreadable(jar, e);
                 }

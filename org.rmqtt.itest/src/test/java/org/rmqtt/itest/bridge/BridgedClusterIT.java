@@ -22,7 +22,7 @@ class BridgedClusterIT {
     @TempDir
     Path folder;
 
-    private static int runner(ClusterNodes nodes, int asked, String bridge) throws Exception {
+    static int runner(ClusterNodes nodes, int asked, String bridge) throws Exception {
         Function<Api.Answer, List<Integer>> connected =
                 answer -> answer.object().getAsJsonArray("nodes").asList().stream()
                         .map(JsonElement::getAsJsonObject)

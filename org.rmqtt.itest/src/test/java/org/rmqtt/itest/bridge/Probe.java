@@ -41,6 +41,24 @@ final class Probe implements AutoCloseable {
     }
 
     /** With QoS 2 and all properties, of which two try to be what they are not. */
+    void publish(String topic, byte[] payload) {
+        client.publishWith()
+                .topic(topic)
+                .qos(MqttQos.AT_LEAST_ONCE)
+                .payload(payload)
+                .send();
+    }
+
+    /** The reason of the next dead letter. */
+    String nextReason() throws InterruptedException {
+        return next().getUserProperties().asList().stream()
+                .filter(property -> property.getName().toString().equals("reason"))
+                .findFirst()
+                .orElseThrow()
+                .getValue()
+                .toString();
+    }
+
     void publishRich(String topic) {
         client.publishWith()
                 .topic(topic)

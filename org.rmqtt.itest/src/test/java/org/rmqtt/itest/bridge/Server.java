@@ -1,6 +1,7 @@
 package org.rmqtt.itest.bridge;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -71,6 +72,15 @@ final class Server implements AutoCloseable {
 
     void signal(String name) throws Exception {
         Tools.run(builder.directory().toPath(), "kill", "-" + name, Long.toString(process.pid()));
+    }
+
+    void endBy(String signal) {
+        try {
+            new ProcessBuilder("kill", "-" + signal, Long.toString(process.pid())).start();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        process.onExit().join();
     }
 
     void terminate() throws Exception {

@@ -87,6 +87,19 @@ record SwapPlan(String bundle, String toml, String change) {
                 "egress-reductstore",
                 "servers = 'http://" + dead + "'",
                 FEED + "remote.bucket = 'soak'\nremote.entry = 'out%d'");
+        String when = FEED + "local.when = 'payload > %d'\n";
+        bridge(plans, "egress-sql", "url = 'jdbc:postgresql://" + dead + "/soak'", when);
+        bridge(plans, "egress-http", "url = '" + http + "'", when);
+        bridge(
+                plans,
+                "egress-influxdb",
+                "url = '" + http + "'\ndatabase = 'soak'",
+                when + "remote.fields.n = 'payload'");
+        add(
+                plans,
+                "rmqtt-republish",
+                "[[bridges]]\nenable = true\n" + QUEUE + "[[bridges.entries]]",
+                when + "remote.topic = 'again'");
         return plans;
     }
 
@@ -98,7 +111,8 @@ record SwapPlan(String bundle, String toml, String change) {
         plans.put(
                 "rmqtt-bridge-" + kind,
                 new SwapPlan(
-                        "org.rmqtt.bridge." + kind.substring(kind.indexOf('-') + 1),
+                        "org.rmqtt.bridge."
+                                + kind.substring(kind.indexOf('-') + 1).replace("influxdb", "http"),
                         "[[bridges]]\nenable = true\nname = 'soak'\n" + (kind.startsWith("egress") ? QUEUE : "")
                                 + server + "\n[[bridges.entries]]",
                         entry));

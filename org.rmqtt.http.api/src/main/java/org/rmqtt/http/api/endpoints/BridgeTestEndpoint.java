@@ -1,7 +1,10 @@
 package org.rmqtt.http.api.endpoints;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,6 +16,10 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.bridge.BridgeTester;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 import org.rmqtt.http.api.http.Endpoint;
@@ -21,7 +28,7 @@ import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.PluginActions;
 
-/** Tests the connection of a bridge that has not been saved, from this node. Thread-safe. */
+/** Tests the connection and the expressions of a bridge that has not been saved, from this node. Thread-safe. */
 public final class BridgeTestEndpoint {
     private static final int MAX_TESTS = 4;
 
@@ -49,6 +56,56 @@ public final class BridgeTestEndpoint {
                 "Validates the settings of a bridge and connects with them, without saving them",
                 List.of(),
                 this::test));
+        all.add(new Endpoint(
+                "POST",
+                "/bridges/preview",
+                "preview_bridge",
+                "Shows what each entry of a bridge would make of a message, without connecting",
+                List.of(),
+                this::preview));
+    }
+
+    private CompletionStage<Reply> preview(Request request) {
+        Body body = request.object();
+        body.only(List.of("plugin", "bridge", "topic", "payload", "encoding", "clientid", "username"));
+        String plugin = body.required("plugin");
+        String encoding = body.text("encoding", "plain");
+        if (!encoding.matches("plain|base64")) {
+            throw ApiException.bad("field encoding must be plain or base64");
+        }
+        BridgeTester tester = tester(plugin);
+        Map<String, Object> properties =
+                properties(plugin, body.object("bridge").json());
+        // the result would disclose the broker's environment
+        properties.forEach((key, value) -> {
+            if (key.startsWith(PREFIX + "entries.") && value.toString().matches("(?is).*\\$\\{env:.*")) {
+                throw ApiException.bad("a preview does not expand variables in " + key.substring(PREFIX.length()));
+            }
+        });
+        try {
+            String payload = body.text("payload", "");
+            Message message = new Message(
+                    body.required("topic"),
+                    encoding.equals("plain")
+                            ? payload.getBytes(UTF_8)
+                            : Base64.getDecoder().decode(payload),
+                    QoS.AT_LEAST_ONCE,
+                    false,
+                    MessageProperties.NONE,
+                    new Origin(
+                            Origin.Kind.CUSTOM,
+                            runtime.nodeId(),
+                            body.word("clientid", "preview"),
+                            body.word("username", null),
+                            null),
+                    System.currentTimeMillis());
+            return CompletableFuture.completedFuture(
+                    Reply.json(Json.array(tester.preview(context, runtime, properties, message).stream()
+                            .map(each -> Json.of("ok", each.ok(), "message", each.message()))
+                            .toList())));
+        } catch (IllegalArgumentException e) {
+            throw invalid(e);
+        }
     }
 
     private CompletionStage<Reply> test(Request request) {

@@ -38,7 +38,7 @@ class TranslationsTest {
 
     /** Names that are the same in every language, and strings that are not shown. */
     private static final Set<String> UNTRANSLATED =
-            Set.of("Kafka", "Pulsar", "ReductStore", "JetStream", "Content-Type", "Bearer ");
+            Set.of("Kafka", "Pulsar", "ReductStore", "InfluxDB", "JetStream", "Content-Type", "Bearer ");
 
     /** Values that the API sends. */
     private static final Set<String> ENUMERATED =

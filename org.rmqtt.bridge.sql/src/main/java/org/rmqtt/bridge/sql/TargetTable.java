@@ -1,0 +1,85 @@
+package org.rmqtt.bridge.sql;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.regex.Pattern;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.bridge.Parcel;
+import org.rmqtt.expression.Values;
+
+/** The table of one entry, and its rows. An entry without {@code remote.columns} has the default table. */
+final class TargetTable {
+    private static final List<String> DEFAULT_COLUMNS =
+            List.of("time", "topic", "clientid", "payload", "value", "bytes");
+    private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,30}(\\.\\d{1,30})?([eE][+-]?\\d{1,2})?");
+
+    private final Dialect dialect;
+    private final String name;
+    private final List<String> columns;
+    private final List<String> resultKeys;
+    private final List<Integer> keyIndexes;
+    private final String insert;
+
+    TargetTable(Dialect dialect, Table entry) {
+        this.dialect = dialect;
+        name = dialect.table(entry.text("remote.table"));
+        List<String> mapped = List.copyOf(entry.below("remote.columns").keySet());
+        columns = mapped.isEmpty() ? DEFAULT_COLUMNS : mapped;
+        resultKeys = mapped.stream().map("remote.columns."::concat).toList();
+        keyIndexes = entry.texts("remote.key").stream().map(columns::indexOf).toList();
+        insert = dialect.insert(name, columns, entry.texts("remote.key"));
+    }
+
+    String name() {
+        return name;
+    }
+
+    List<String> columns() {
+        return columns;
+    }
+
+    String insert() {
+        return insert;
+    }
+
+    void createIfDefault(Connection connection) throws SQLException {
+        String definition = "time " + dialect.timeType + " NOT NULL, topic text NOT NULL, clientid text, payload "
+                + dialect.textType + ", value double precision, bytes " + dialect.bytesType;
+        if (resultKeys.isEmpty() && dialect.create(connection, name, definition)) {
+            try (Statement statement = connection.createStatement()) {
+                statement.execute(
+                        "CREATE INDEX " + (dialect == Dialect.MARIADB ? "by_time" : "") + " ON " + name + " (time)");
+            }
+        }
+    }
+
+    /** The values in the order of the columns; some may be null. */
+    List<Object> row(Parcel parcel) {
+        if (!resultKeys.isEmpty()) {
+            return resultKeys.stream().map(parcel.results()::get).toList();
+        }
+        Message message = parcel.message();
+        String text = Values.decode(message.payload())
+                .filter(decoded -> decoded.indexOf(0) < 0)
+                .orElse(null);
+        return Arrays.asList(
+                Instant.ofEpochMilli(message.createdMillis()),
+                message.topic(),
+                message.origin().clientId(),
+                text,
+                text != null && NUMBER.matcher(text.trim()).matches() ? Double.valueOf(text) : null,
+                text == null ? message.payload() : null);
+    }
+
+    /** The values of the upsert key; empty for a plain insert. */
+    List<Object> key(List<Object> row) {
+        return keyIndexes.isEmpty()
+                ? List.of()
+                : keyIndexes.stream().map(row::get).toList();
+    }
+}

@@ -1,0 +1,47 @@
+package org.rmqtt.config.key;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.lang.ref.SoftReference;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipInputStream;
+
+/** Loads a self-contained bundle. It reads the whole jar at once, because a library has too many classes to open the jar for each. */
+final class LibraryClasses extends ClassLoader {
+    private final String exported;
+    private final BundleJar jar;
+    private SoftReference<Map<String, byte[]>> entries = new SoftReference<>(null);
+
+    LibraryClasses(String exported, BundleJar jar) {
+        super(ClassLoader.getPlatformClassLoader());
+        this.exported = exported;
+        this.jar = jar;
+    }
+
+    boolean exports(String className) {
+        return className.startsWith(exported + ".");
+    }
+
+    @Override
+    protected synchronized Class<?> findClass(String name) throws ClassNotFoundException {
+        Map<String, byte[]> all = entries.get();
+        if (all == null) {
+            all = new HashMap<>();
+            try (ZipInputStream in = new ZipInputStream(new BufferedInputStream(jar.open()))) {
+                for (ZipEntry entry = in.getNextEntry(); entry != null; entry = in.getNextEntry()) {
+                    all.put(entry.getName(), in.readAllBytes());
+                }
+            } catch (IOException e) {
+                throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
+            }
+            entries = new SoftReference<>(all);
+        }
+        byte[] bytes = all.get(name.replace('.', '/') + ".class");
+        if (bytes == null) {
+            throw new ClassNotFoundException(name);
+        }
+        return defineClass(name, bytes, 0, bytes.length);
+    }
+}

@@ -1,0 +1,92 @@
+package org.rmqtt.expression;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.core.exc.StreamConstraintsException;
+import com.fasterxml.jackson.core.json.JsonReadFeature;
+import dev.cel.common.values.NullValue;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Parses JSON as devices send it: also with {@code NaN}, raw line breaks in strings, a byte order mark or a C string's terminator. */
+final class PayloadParser {
+    private static final int MAX_DEPTH = 64;
+    private static final int MAX_TOKENS = 600_000;
+    private static final long MAX_EXACT_DOUBLE = 1L << 53;
+
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .enable(
+                    JsonReadFeature.ALLOW_NON_NUMERIC_NUMBERS,
+                    JsonReadFeature.ALLOW_UNESCAPED_CONTROL_CHARS,
+                    JsonReadFeature.ALLOW_LEADING_PLUS_SIGN_FOR_NUMBERS)
+            .disable(JsonFactory.Feature.CANONICALIZE_FIELD_NAMES)
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxNestingDepth(MAX_DEPTH)
+                    .maxTokenCount(MAX_TOKENS)
+                    .build())
+            .build();
+
+    private PayloadParser() {}
+
+    static Object parse(String text) {
+        try (JsonParser parser = JSON.createParser(
+                text.substring(text.startsWith("\uFEFF") ? 1 : 0).trim())) {
+            if (parser.nextToken() == null) {
+                throw new IllegalArgumentException("the payload is empty");
+            }
+            Object value = value(parser);
+            if (parser.nextToken() != null) {
+                throw new IllegalArgumentException("the payload is not JSON: it has more than one value");
+            }
+            return value;
+        } catch (StreamConstraintsException e) {
+            throw new IllegalArgumentException(
+                    "the payload exceeds a limit: " + e.getOriginalMessage().replaceFirst(", from `.*`", ""));
+        } catch (JsonProcessingException e) {
+            throw new IllegalArgumentException(
+                    "the payload is not JSON at offset " + e.getLocation().getCharOffset());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static Object value(JsonParser parser) throws IOException {
+        return switch (parser.currentToken()) {
+            case START_OBJECT -> {
+                Map<String, Object> object = new LinkedHashMap<>(4);
+                for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+                    parser.nextToken();
+                    object.put(name, value(parser));
+                }
+                yield object;
+            }
+            case START_ARRAY -> {
+                List<Object> array = new ArrayList<>();
+                while (parser.nextToken() != JsonToken.END_ARRAY) {
+                    array.add(value(parser));
+                }
+                yield array;
+            }
+            case VALUE_STRING -> parser.getText();
+            case VALUE_TRUE, VALUE_FALSE -> parser.getBooleanValue();
+            case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> number(parser);
+            default -> NullValue.NULL_VALUE;
+        };
+    }
+
+    /** 21 and 21.5 have the same type. Only an integer that a double would round stays an integer. */
+    private static Object number(JsonParser parser) throws IOException {
+        if (parser.getNumberType() == JsonParser.NumberType.LONG
+                && Math.abs(parser.getLongValue()) > MAX_EXACT_DOUBLE) {
+            return parser.getLongValue();
+        }
+        return parser.getDoubleValue();
+    }
+}

@@ -1,0 +1,103 @@
+package org.rmqtt.itest.bridge;
+
+import static org.rmqtt.test.support.Await.until;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
+
+/** A database server that a test can crash and restart. */
+final class SqlServer implements AutoCloseable {
+    private final Path directory;
+    private final int port = BrokerProcess.freePort();
+    private final String kind;
+    private final Server server;
+
+    /** The kind is {@code postgresql} or {@code mariadb}. */
+    SqlServer(String kind, Path directory) throws Exception {
+        this.kind = kind;
+        this.directory = directory;
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
+        String user = System.getProperty("user.name");
+        if (isPostgres()) {
+            // it refuses to run as root
+            String bin = (user.equals("root") ? "setpriv --reuid=nobody --regid=nogroup --clear-groups " : "")
+                    + Tools.run(directory, "pg_config", "--bindir").strip();
+            Tools.run(directory, (bin + "/initdb -D db -U rmqtt -A trust -E UTF8 --no-locale -N").split(" "));
+            server = new Server(
+                            directory,
+                            "ready to accept connections",
+                            Map.of(),
+                            List.of((bin + "/postgres -D db -h 127.0.0.1 --unix-socket-directories= --timezone=UTC -p "
+                                            + port)
+                                    .split(" ")))
+                    .start();
+        } else {
+            String options = " --no-defaults --datadir=" + directory
+                    + "/db --innodb-log-file-size=16M --character-set-server=utf8mb4 --user=" + user;
+            Tools.run(directory, ("mariadb-install-db" + options).split(" "));
+            server = new Server(
+                            directory,
+                            "ready for connections",
+                            Map.of(),
+                            List.of(("mariadbd" + options
+                                            + " --bind-address=127.0.0.1 --skip-name-resolve --socket=socket --port="
+                                            + port)
+                                    .split(" ")))
+                    .start();
+            query("CREATE USER rmqtt@'127.0.0.1' IDENTIFIED BY 'db-secret'; GRANT ALL ON test.* TO rmqtt@'127.0.0.1'");
+        }
+    }
+
+    boolean isPostgres() {
+        return kind.equals("postgresql");
+    }
+
+    String keys() {
+        return "url = 'jdbc:" + kind + "://127.0.0.1:" + port + (isPostgres() ? "/postgres" : "/test")
+                + "'; username = 'rmqtt'; password = 'db-secret'";
+    }
+
+    /** The rows, with tabs between their values. */
+    String query(String sql) throws IOException, InterruptedException {
+        return (isPostgres()
+                        ? Tools.run(
+                                directory,
+                                "psql",
+                                "-XAtF\t",
+                                "-Pnull=NULL",
+                                "-c",
+                                sql,
+                                "postgresql://rmqtt@127.0.0.1:" + port + "/postgres?client_encoding=UTF8")
+                        : Tools.run(
+                                directory,
+                                "mariadb",
+                                "--no-defaults",
+                                "--socket=db/socket",
+                                "--default-character-set=utf8mb4",
+                                "-BNre",
+                                sql,
+                                "test"))
+                .strip();
+    }
+
+    void await(String sql, String expected) {
+        until(sql, () -> query(sql), expected::equals);
+    }
+
+    void crashAndRestart() throws Exception {
+        close();
+        server.start();
+    }
+
+    /** SIGQUIT ends all of PostgreSQL's processes without a checkpoint. */
+    @Override
+    public void close() {
+        server.endBy(isPostgres() ? "QUIT" : "KILL");
+    }
+}
