@@ -29,7 +29,10 @@ export function previewBox(settingsOf) {
   const payload = area(":payload", "Payload", "", 2);
   const result = el("div", { class: "stack", role: "status" });
   const settings = () => settingsOf(Object.fromEntries(new FormData(topic.control.form)));
-  const show = (rows) => result.replaceChildren(...rows.map(({ ok, message }) => (ok ? el("pre", {}, message) : el("span", { class: "bad" }, fromServer(message)))));
+  const show = (rows) => {
+    result.replaceChildren(...rows.map(({ ok, message }) => (ok ? el("pre", {}, message) : el("span", { class: "bad" }, fromServer(message)))));
+    result.scrollIntoView({ block: "center" });
+  };
   const reporting = (action) => () => action().catch(({ message }) => show([{ message }]));
 
   async function preview(live) {

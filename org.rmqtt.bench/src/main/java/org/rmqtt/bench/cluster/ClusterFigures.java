@@ -88,7 +88,7 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--each", defaultValue = "1000", description = "million: subscriptions per client")
     private int each;
 
-    @Option(names = "--nodes", defaultValue = "6", description = "crowd")
+    @Option(names = "--nodes", description = "crowd, suback: number of nodes; by default 6 and 3")
     private int nodes;
 
     @Option(names = "--share", defaultValue = "17000", description = "crowd: connections per node")
@@ -141,7 +141,7 @@ public final class ClusterFigures implements Callable<Integer> {
                     }
                 }
                 case "crowd" -> {
-                    try (BenchCluster cluster = BenchCluster.startMany(nodes, jar, "1g", keys)) {
+                    try (BenchCluster cluster = BenchCluster.startMany(nodes == 0 ? 6 : nodes, jar, "1g", keys)) {
                         new CrowdFigures(cluster, share).run();
                     }
                 }
@@ -157,7 +157,9 @@ public final class ClusterFigures implements Callable<Integer> {
     }
 
     private void plain(String part) throws IOException, InterruptedException {
-        try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys)) {
+        try (BenchCluster cluster = nodes > 0 && part.equals("suback")
+                ? BenchCluster.startMany(nodes, jar, "1g", keys)
+                : BenchCluster.start(jar, "1g", loops, keys)) {
             switch (part) {
                 case "suback" -> new CommitFigures(cluster).times(rounds, warmUp);
                 case "counts" -> new CommitFigures(cluster).counts();

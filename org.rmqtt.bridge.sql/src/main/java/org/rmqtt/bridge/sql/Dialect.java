@@ -81,7 +81,7 @@ enum Dialect {
         // MariaDB's driver would print each rejected row's error to the console
         System.getProperties().putIfAbsent("mariadb.logging.disable", "true");
         Driver postgresql = new org.postgresql.Driver();
-Driver mariadb = new org.mariadb.jdbc.Driver();
+        Driver mariadb = new org.mariadb.jdbc.Driver();
         // a driver registers itself, which would pin this bundle's class loader after an update
         for (Driver registered : DriverManager.drivers().toList()) {
             if (registered.getClass().getClassLoader() == Dialect.class.getClassLoader()) {

@@ -20,12 +20,14 @@ final class Manual {
     /** One Markdown page. */
     Manual(byte[] page) {
         String heading = "";
+        boolean isCode = false;
         List<String> columns = List.of();
         for (String line : new String(page, UTF_8).lines().toList()) {
             List<String> cells = Arrays.stream(line.split("(?<!\\\\)\\|", -1))
                     .map(String::strip)
                     .toList();
-            if (line.startsWith("#")) {
+            isCode ^= line.startsWith("```");
+            if (line.startsWith("#") && !isCode) {
                 heading = line;
             } else if (line.startsWith("| key")) {
                 columns = cells;

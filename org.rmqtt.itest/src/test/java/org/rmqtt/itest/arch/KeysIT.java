@@ -158,8 +158,8 @@ class KeysIT {
     @Test
     void theShippedBridgeExamplesNeedOnlyBeEnabled() throws IOException {
         try (Stream<Path> all = Files.list(BrokerProcess.root().resolve("config/plugins"))) {
-            assertThat(all.filter(file -> file.getFileName().toString().startsWith("rmqtt-bridge-")))
-                    .hasSize(9)
+            assertThat(all.filter(file -> file.getFileName().toString().matches("rmqtt-(bridge-|republish).*")))
+                    .hasSize(13)
                     .allSatisfy(file -> {
                         String text = Files.readString(file)
                                 .replace("enable = false", "enable = true")
@@ -240,7 +240,7 @@ class KeysIT {
             }
         }
         // BridgeKeysTest compares the keys of bridges with their tables in docs/bridges.md
-        all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.bridge\\.(?:in|e)gress\\..*"));
+        all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.(bridge\\.(in|e)gress\\..*|republish)"));
         return new ConfigurationReference(template.lines().toList(), all, PLUGINS);
     }
 }

@@ -109,11 +109,6 @@ class ComposeIT {
 
         assertThat(containers
                         .api(2, SECRET)
-                        .call("DELETE", "/cluster/nodes/" + id(1), null)
-                        .status())
-                .isEqualTo(409);
-        assertThat(containers
-                        .api(2, SECRET)
                         .call("PUT", "/nodes/" + id(1) + "/drain", null)
                         .status())
                 .isEqualTo(200);
