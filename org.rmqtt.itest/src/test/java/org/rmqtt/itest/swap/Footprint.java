@@ -26,6 +26,14 @@ record Footprint(Map<String, Integer> counts) {
     private static final Pattern BOUNDED = Pattern.compile(
             "loader .*DelegatingClassLoader|thread (C. CompilerThread|CM Event Dispatcher|qtp|rmqtt-events|rmqtt-timer|timerN).*");
 
+    static final String BUNDLE_LOADERS = "loader org.apache.felix.framework.BundleWiringImpl$BundleClassLoader";
+
+    /**
+     * On Java 17, the method handles that all records share cache a strong reference to their last user (JDK-8078641), which may or may
+     * not be an old revision. A leak adds a loader in every round, so it exceeds this allowance from the third round on.
+     */
+    private static final int LOADERS_IN_JDK_CACHES = Runtime.version().feature() == 17 ? 2 : 0;
+
     static Footprint of(BrokerProcess broker) throws IOException, InterruptedException {
         jcmd(broker, "GC.run");
         Map<String, Integer> counts = new TreeMap<>();
@@ -55,6 +63,7 @@ record Footprint(Map<String, Integer> counts) {
     Map<String, Integer> leaksSince(Footprint before) {
         Map<String, Integer> leaks = growthSince(before);
         leaks.keySet().removeIf(BOUNDED.asMatchPredicate());
+        leaks.computeIfPresent(BUNDLE_LOADERS, (kind, count) -> count > LOADERS_IN_JDK_CACHES ? count : null);
         return leaks;
     }
 }

@@ -203,10 +203,7 @@ class SwapIT {
 
     private static Footprint baseline(BrokerProcess node) throws Exception {
         Footprint footprint = Footprint.of(node);
-        assertThat(footprint.counts())
-                .containsKeys(
-                        "thread FelixStartLevel",
-                        "loader org.apache.felix.framework.BundleWiringImpl$BundleClassLoader");
+        assertThat(footprint.counts()).containsKeys("thread FelixStartLevel", Footprint.BUNDLE_LOADERS);
         return footprint;
     }
 
