@@ -449,8 +449,7 @@ public @interface RaftConfig {
     /** Expected nodes. */
     @AttributeDefinition(
             name = "Expected nodes",
-            description =
-                    "Number of nodes that found a new cluster. With 0, this node only joins an existing " + "cluster.")
+            description = "Number of nodes that found a new cluster. With 0, this node only joins an existing cluster.")
     @Takes(from = "0", to = "64")
     int discovery_expect() default 3;
 

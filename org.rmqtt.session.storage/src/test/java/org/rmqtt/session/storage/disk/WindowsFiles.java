@@ -136,6 +136,8 @@ final class WindowsFiles extends FileSystemProvider {
         return Files.readAttributes(real(path), type, options);
     }
 
+    // The journal uses none of the operations below. They throw, so that a new use has to model what Windows does.
+
     @Override
     public String getScheme() {
         throw new UnsupportedOperationException();
