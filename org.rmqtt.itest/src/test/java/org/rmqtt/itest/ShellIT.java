@@ -1,6 +1,7 @@
 package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -207,5 +208,28 @@ class ShellIT {
             assertThat(answer.text()).contains("queue full → full");
             assertThat(answer.code()).isEqualTo(1);
         }
+    }
+
+    @Test
+    void aFailedUpdateExitsWithAnError() throws Exception {
+        assertThat(shell("update", "org.rmqtt.sparkplug")).isEqualTo(new Answer(0, ""));
+        Answer answer = shell(
+                "update",
+                "org.rmqtt.sparkplug",
+                directory.resolve("missing.jar").toUri().toString());
+        assertThat(answer.code()).isEqualTo(1);
+        assertThat(answer.text()).contains("missing.jar");
+    }
+
+    @Test
+    void aBundleThatAnUpdateLeftStoppedIsRestarted() throws Exception {
+        // the state after an aborted update: a new revision that is marked as started, and has never run
+        String commands = "start org.rmqtt.topic\nstop -t org.rmqtt.topic\nupdate org.rmqtt.topic\n";
+        assertThat(shell(directory.resolve("data"), commands).code()).isZero();
+        until(
+                "the bundle is active",
+                () -> shell("lb", "-s", "org.rmqtt.topic").text(),
+                text -> text.contains("|Active"));
+        assertThat(shell("stop", "org.rmqtt.topic").code()).isZero();
     }
 }

@@ -1,7 +1,7 @@
 package org.rmqtt.runtime.plugin;
 
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -28,6 +28,9 @@ final class DeploymentWatch {
     /** The revisions that have run or have been tried. */
     private final Set<Revision> tried = ConcurrentHashMap.newKeySet();
 
+    /** Shipped bundles are watched too once they have been updated. */
+    private final Set<Bundle> updated = ConcurrentHashMap.newKeySet();
+
     private Set<PluginView> previousFailures = Set.of();
     private Set<Revision> previouslyIdle = Set.of();
 
@@ -43,8 +46,13 @@ final class DeploymentWatch {
     }
 
     /** Any thread. */
+    void updated(Bundle bundle) {
+        updated.add(bundle);
+    }
+
+    /** Any thread. */
     void started(Bundle bundle) {
-        if (deployments.has(bundle)) {
+        if (deployments.has(bundle) || updated.contains(bundle)) {
             tried.add(new Revision(bundle));
         }
     }
@@ -79,10 +87,12 @@ final class DeploymentWatch {
 
     /**
      * File Install discards the exception of an activator, and the resolver's explanation of a conflict. The only way to get them is to
-     * start the bundle once more.
+     * start the bundle once more. That also completes an update that Felix aborted because another thread was resolving the bundle.
      */
     private void tryIdleBundles() {
-        List<Bundle> bundles = deployments.bundles();
+        updated.removeIf(bundle -> bundle.getState() == Bundle.UNINSTALLED);
+        Set<Bundle> bundles = new HashSet<>(deployments.bundles());
+        bundles.addAll(updated);
         tried.removeIf(revision -> revision.bundle().getState() == Bundle.UNINSTALLED
                 || revision.modified() != revision.bundle().getLastModified());
         bundles.stream().filter(bundle -> bundle.getState() == Bundle.ACTIVE).forEach(this::started);

@@ -281,6 +281,9 @@ public final class PluginStarter {
         if (event.getType() == BundleEvent.STARTED && listening.isDone()) {
             checkSecurity();
         }
+        if (event.getType() == BundleEvent.UPDATED) {
+            deployments.updated(event.getBundle());
+        }
         boolean came = (event.getType() & (BundleEvent.INSTALLED | BundleEvent.UPDATED)) != 0;
         if (came && startsAgain.compareAndSet(false, true)) {
             try {
