@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import org.rmqtt.bench.load.ProcessFolders;
 
 /** Some brokers of this build in a temporary folder, as one cluster or each alone; gone when it is closed. */
-final class BenchCluster implements AutoCloseable {
+public final class BenchCluster implements AutoCloseable {
     private static final int NODES = 3;
     private static final int MOST_LOOPS = 64;
     private static final String RAFT = "rmqtt-cluster-raft";
@@ -27,6 +27,11 @@ final class BenchCluster implements AutoCloseable {
     /** The session loops of a node that shares this machine with the others, as run/cluster has it. */
     static int shareOfProcessors() {
         return Math.min(MOST_LOOPS, (Runtime.getRuntime().availableProcessors() + NODES - 1) / NODES);
+    }
+
+    /** Three Raft nodes with the default settings. */
+    public static BenchCluster start(Path jar) throws IOException, InterruptedException {
+        return start(jar, "1g", shareOfProcessors(), "");
     }
 
     /** Three nodes that are members, with so many session loops each; keys are lines of the plug-in's file. */
@@ -117,11 +122,13 @@ final class BenchCluster implements AutoCloseable {
         return nodes;
     }
 
-    List<Long> pids() {
+    /** The process ids of the nodes. */
+    public List<Long> pids() {
         return nodes.stream().map(BenchNode::pid).toList();
     }
 
-    List<Integer> ports() {
+    /** Their MQTT ports. */
+    public List<Integer> ports() {
         return nodes.stream().map(node -> node.mqttPort).toList();
     }
 

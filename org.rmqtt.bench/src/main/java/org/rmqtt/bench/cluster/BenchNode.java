@@ -197,15 +197,11 @@ final class BenchNode {
 
     /** Bytes of the heap that are in use after a collection. */
     long liveHeap() throws IOException, InterruptedException {
-        jcmd("GC.run");
-        jcmd("GC.run");
-        long kilobytes = 0;
-        Matcher used = Pattern.compile("(?:PSYoungGen|ParOldGen)\\s+total \\d+K, used (\\d+)K")
-                .matcher(jcmd("GC.heap_info"));
-        while (used.find()) {
-            kilobytes += Long.parseLong(used.group(1));
+        Matcher total = Pattern.compile("Total\\s+\\d+\\s+(\\d+)").matcher(jcmd("GC.class_histogram"));
+        if (!total.find()) {
+            throw new IOException("node " + id + " returned no class histogram");
         }
-        return kilobytes * 1024;
+        return Long.parseLong(total.group(1));
     }
 
     String jcmd(String command) throws IOException, InterruptedException {

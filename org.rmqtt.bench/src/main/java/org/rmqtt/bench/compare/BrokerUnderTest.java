@@ -5,6 +5,7 @@ import java.io.InputStream;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.rmqtt.bench.cluster.BenchCluster;
 import org.rmqtt.bench.load.BrokerCpu;
+import org.rmqtt.bench.load.ProcessFolders;
 
 /**
  * A broker in a process of its own.
@@ -23,9 +27,16 @@ import org.rmqtt.bench.load.BrokerCpu;
  * @param port where it listens on the loopback address
  * @param folder for what it writes
  * @param isJvm whether jcmd understands it
+ * @param home the source tree of this broker or of a baseline; null for other brokers
  */
 record BrokerUnderTest(
-        String name, List<String> command, Map<String, String> environment, int port, Path folder, boolean isJvm) {
+        String name,
+        List<String> command,
+        Map<String, String> environment,
+        int port,
+        Path folder,
+        boolean isJvm,
+        Path home) {
     private static final long PATIENCE_SECONDS = 60;
     private static final int SETTLE_STEP_MILLIS = 300;
     private static final int MAX_SETTLE_STEPS = 30;
@@ -37,6 +48,7 @@ record BrokerUnderTest(
     final class Running implements AutoCloseable {
         private Process process;
         private double startSeconds;
+        private BenchCluster cluster;
 
         private Running() throws IOException, InterruptedException {
             launch();
@@ -89,6 +101,17 @@ record BrokerUnderTest(
             return BrokerUnderTest.this;
         }
 
+        /** Three more nodes of the same build, which are started on the first call. */
+        BenchCluster cluster() throws IOException {
+            try {
+                cluster = cluster == null ? BenchCluster.start(home.resolve("run/target/rmqtt.jar")) : cluster;
+                return cluster;
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new IOException(e);
+            }
+        }
+
         long pid() {
             return process.pid();
         }
@@ -133,7 +156,10 @@ record BrokerUnderTest(
         }
 
         @Override
-        public void close() {
+        public void close() throws IOException {
+            if (cluster != null) {
+                cluster.close();
+            }
             // in order: what a broker leaves behind for its next start belongs to it
             process.destroy();
             process.onExit()
@@ -141,6 +167,21 @@ record BrokerUnderTest(
                     .join();
             process.destroyForcibly();
             process.onExit().join();
+        }
+    }
+
+    /** Deletes what an earlier run has stored. Unpacked bundles stay, except for the variant that measures a first start. */
+    void deleteData() throws IOException {
+        Path data = folder.resolve(name).resolve("data");
+        if (home == null || !Files.exists(data)) {
+            return;
+        }
+        try (Stream<Path> files = Files.list(data)) {
+            for (Path file : files.toList()) {
+                if (!file.endsWith("bundles") || Brokers.variant(name).equals("rmqtt-new")) {
+                    ProcessFolders.delete(file);
+                }
+            }
         }
     }
 

@@ -3,11 +3,14 @@ package org.rmqtt.bench.compare;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,8 +22,11 @@ final class Brokers {
     /** The HTTP port of a broker of ours is so much higher than that for MQTT. */
     static final int HTTP_PORTS = 100;
 
-    /** What the names of baselines begin with. */
-    static final String BASELINE = "rmqtt of ";
+    /** Separates the variant from the source tree in the name of a baseline. */
+    private static final String OF = " of ";
+
+    /** The variants that need no plug-in, and so run on every release. */
+    private static final Set<String> PLAIN = Set.of("rmqtt", "rmqtt-small", "rmqtt-cold", "rmqtt-new");
 
     private final Path home;
     private final Path folder;
@@ -67,7 +73,8 @@ final class Brokers {
                                     "")));
                 case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
-                case "rmqtt-tls", "rmqtt-small" -> brokers.add(rmqtt(name, port, Map.of()));
+                case "rmqtt-tls", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-transports" ->
+                    brokers.add(rmqtt(name, port, Map.of()));
                 case "rmqtt-equipped" ->
                     brokers.add(rmqtt(
                             name, port, Map.of("rmqtt-acl", rules(), "rmqtt-bridge-egress-mqtt", idleBridge(port))));
@@ -83,9 +90,20 @@ final class Brokers {
         return brokers;
     }
 
-    /** This broker as another source tree has built it. */
-    BrokerUnderTest baseline(Path otherHome) throws IOException {
-        return rmqtt(otherHome, BASELINE + otherHome.getFileName(), next++, Map.of());
+    /** The plain variants among these names, as another source tree has built them. */
+    List<BrokerUnderTest> baselines(Path otherHome, List<String> names) throws IOException {
+        List<BrokerUnderTest> brokers = new ArrayList<>();
+        for (String name : names) {
+            if (PLAIN.contains(name)) {
+                brokers.add(rmqtt(otherHome, name + OF + otherHome.getFileName(), next++, Map.of()));
+            }
+        }
+        return brokers;
+    }
+
+    /** The name of a broker, without the source tree if it is a baseline. */
+    static String variant(String name) {
+        return name.split(OF, 2)[0];
     }
 
     private static boolean hasTls(String name) {
@@ -143,7 +161,11 @@ final class Brokers {
                                                         tls.certificate(kind),
                                                         tls.key(kind),
                                                         kind.wantsClient)));
-        boolean isSmall = name.equals("rmqtt-small");
+        if (name.equals("rmqtt-transports")) {
+            tls.make();
+            Files.writeString(file, TransportWorkload.listeners(port, tls), StandardOpenOption.APPEND);
+        }
+        boolean isSmall = variant(name).equals("rmqtt-small");
         List<String> command = new ArrayList<>(isSmall ? List.of("taskset", "-c", "0") : List.of());
         command.addAll(List.of(
                 root.resolve("run/rmqttd").toString(),
@@ -151,14 +173,17 @@ final class Brokers {
                 file.toString(),
                 "--data-dir",
                 own.resolve("data").toString()));
-        Map<String, String> environment = Map.of(
+        Map<String, String> environment = new HashMap<>(Map.of(
                 "JAVA_HOME",
                 System.getProperty("java.home"),
                 "RMQTT_MACHINE",
                 isSmall ? "small" : "",
                 "RMQTT_JAVA_OPTS",
-                isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap));
-        return new BrokerUnderTest(name, command, environment, port, folder, true);
+                isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap)));
+        if (Set.of("rmqtt-cold", "rmqtt-new").contains(variant(name))) {
+            environment.put("RMQTT_CLASS_ARCHIVE", "");
+        }
+        return new BrokerUnderTest(name, command, environment, port, folder, true, root);
     }
 
     private BrokerUnderTest mosquitto(String name, int port) throws IOException {
@@ -192,7 +217,7 @@ final class Brokers {
                                                         tls.key(kind),
                                                         kind.wantsClient)));
         return new BrokerUnderTest(
-                name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false);
+                name, List.of("/usr/sbin/mosquitto", "-c", file.toString()), Map.of(), port, folder, false, null);
     }
 
     /** The TLS listeners of a broker, if it is to have any. */
@@ -234,7 +259,7 @@ final class Brokers {
                                         TlsFiles.PASSWORD,
                                         tls.trusted(),
                                         kind.wantsClient ? "REQUIRED" : "NONE")));
-        return new BrokerUnderTest(name, command, Map.of(), port, folder, true);
+        return new BrokerUnderTest(name, command, Map.of(), port, folder, true, null);
     }
 
     /** A hundred rules about every client, of which the last one allows the load. */

@@ -20,7 +20,19 @@ import picocli.CommandLine.Option;
 /** Makes this broker and others do the same in turn, and prints a table of medians and ratios. */
 @Command(name = "bench", mixinStandardHelpOptions = true, description = "Compares this broker with others.")
 public final class Compare implements Callable<Integer> {
-    private static final List<String> QUICK = List.of("pairs", "fan-out", "fan-in", "connect", "filters", "retained");
+    private static final List<String> QUICK = List.of(
+            "pairs",
+            "fan-out",
+            "fan-in",
+            "connect",
+            "filters",
+            "retained",
+            "cold",
+            "durable-qos2",
+            "durable-fan-out",
+            "fleet",
+            "cluster",
+            "small");
 
     @Option(names = "--home", required = true, description = "The root of the source tree")
     private Path home;
@@ -30,7 +42,7 @@ public final class Compare implements Callable<Integer> {
             split = ",",
             defaultValue =
                     "rmqtt,rmqtt-small,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
-                            + "rmqtt-tls,mosquitto-tls,hivemq-tls",
+                            + "rmqtt-tls,mosquitto-tls,hivemq-tls,rmqtt-cold,rmqtt-new,rmqtt-transports",
             description =
                     "Brokers to compare (default: ${DEFAULT-VALUE}). Also available: rmqtt-equipped, with access rules and a bridge")
     private List<String> peers;
@@ -71,7 +83,7 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--quick",
             description =
-                    "Runs the main workloads in six minutes, with access rules and a bridge, and compares them with the recorded results")
+                    "Runs the main workloads briefly, and compares them with the recorded results and with each --baseline")
     private boolean isQuick;
 
     private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
@@ -85,7 +97,15 @@ public final class Compare implements Callable<Integer> {
     @Override
     public Integer call() throws IOException, InterruptedException {
         if (isQuick) {
-            peers = List.of("rmqtt-equipped", "mosquitto");
+            peers = List.of(
+                    "rmqtt",
+                    "rmqtt-equipped",
+                    "rmqtt-small",
+                    "rmqtt-cold",
+                    "rmqtt-new",
+                    "rmqtt-ram",
+                    "mosquitto",
+                    "relay");
             only = only == null ? QUICK : only;
             rounds = 2;
             seconds = 3;
@@ -103,13 +123,15 @@ public final class Compare implements Callable<Integer> {
                 .filter(peer -> names.stream().anyMatch(name -> all.get(name).isFor(peer)))
                 .toList());
         for (Path baseline : baselines) {
-            brokers.add(known.baseline(baseline.toAbsolutePath().normalize()));
+            brokers.addAll(known.baselines(baseline.toAbsolutePath().normalize(), peers));
         }
         List<FigureTable> tables = new ArrayList<>();
         for (String name : names) {
             tables.add(compare(all.get(name), brokers));
         }
-        running.values().forEach(BrokerUnderTest.Running::close);
+        for (BrokerUnderTest.Running broker : running.values()) {
+            broker.close();
+        }
         ProcessFolders.delete(folder);
         tables.forEach(FigureTable::print);
         if (isQuick) {
@@ -154,6 +176,7 @@ public final class Compare implements Callable<Integer> {
                 old.close();
             }
             prepare(broker);
+            broker.deleteData();
             try (BrokerUnderTest.Running fresh = broker.start()) {
                 return workload.run().on(fresh, warmUp, seconds);
             }

@@ -29,12 +29,12 @@ final class FigureTable {
         return (sorted.get((size - 1) / 2) + sorted.get(size / 2)) / 2;
     }
 
-    /** For each figure the first broker's median, in times of the second one's; by workload and figure, with a tab between. */
+    /** For each figure the first broker's median, in times of Mosquitto's; by workload and figure, with a tab between. */
     Map<String, Double> ratios() {
         Map<String, Double> ratios = new LinkedHashMap<>();
-        if (brokers.size() > 1) {
+        if (brokers.contains("mosquitto")) {
             figures.forEach((figure, values) -> ratios.put(
-                    workload + "\t" + figure, median(values.get(brokers.get(0))) / median(values.get(brokers.get(1)))));
+                    workload + "\t" + figure, median(values.get(brokers.get(0))) / median(values.get("mosquitto"))));
         }
         ratios.values().removeIf(ratio -> !Double.isFinite(ratio));
         return ratios;

@@ -46,7 +46,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
 
     /** Whether a broker takes part; a baseline does wherever this broker does. */
     boolean isFor(String broker) {
-        return peers.contains(broker.startsWith(Brokers.BASELINE) ? "rmqtt" : broker);
+        return peers.contains(Brokers.variant(broker));
     }
 
     /** Does it once. */
@@ -69,6 +69,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         steady("rewrite", List.of("rmqtt", "rmqtt-rewrite"), Shape.PAIRS, 100, 0, 16),
                         steady("fan-in", REAL, Shape.FAN_IN, 1000, 0, 4),
                         new Workload("durable-there", false, KEEPING.subList(0, 2), DurableWorkloads::there),
+                        new Workload("durable-qos2", false, List.of("rmqtt"), PairWorkloads::qos2),
                         new Workload("durable-away", false, KEEPING, DurableWorkloads::away),
                         new Workload("durable-fan-out", false, KEEPING.subList(0, 2), DurableWorkloads::fanOut),
                         new Workload("durable-latency", false, List.of("rmqtt"), DurableWorkloads::latency),
@@ -83,12 +84,13 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         new Workload("bridge-kafka", false, BRIDGING, BridgeWorkloads::kafka),
                         new Workload("sql", false, BRIDGING, SqlWorkload::run),
                         new Workload("bridge-dead", false, BRIDGING, BridgeWorkloads::dead),
-                        new Workload(
-                                "start",
-                                true,
-                                ALL,
-                                (broker, warmUp, seconds) ->
-                                        Map.of("seconds to the first CONNACK", broker.startSeconds())),
+                        new Workload("start", true, ALL, Workload::start),
+                        new Workload("cold-start", true, List.of("rmqtt-cold"), Workload::start),
+                        new Workload("cold-first-start", true, List.of("rmqtt-new"), Workload::start),
+                        new Workload("fleet", false, REAL, PairWorkloads::fleet),
+                        new Workload("cluster-qos2", false, List.of("rmqtt"), PairWorkloads::clusterQos2),
+                        new Workload("cluster-fleet", false, List.of("rmqtt"), PairWorkloads::clusterFleet),
+                        new Workload("transports", false, List.of("rmqtt-transports"), TransportWorkload::run),
                         new Workload("connect", true, ALL, Workload::connect),
                         new Workload("storms", true, ALL, Workload::storms),
                         new Workload("small", true, List.of("rmqtt-small", "mosquitto"), Workload::small),
@@ -135,6 +137,10 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                             shape, port, port, pids, connections, qos, payload, window, rate, warmUp, seconds))
                     .run();
         }
+    }
+
+    private static Map<String, Double> start(BrokerUnderTest.Running broker, int warmUp, int seconds) {
+        return Map.of("seconds to the first CONNACK", broker.startSeconds());
     }
 
     /** Payloads of ten megabytes. */
@@ -283,8 +289,10 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static Map<String, Double> retained(BrokerUnderTest.Running broker, int warmUp, int seconds)
             throws IOException {
         Map<String, Double> figures = new LinkedHashMap<>();
+        broker.settle();
         try (RetainedLoad load = new RetainedLoad(broker.broker().port(), broker.pid(), RETAINED)) {
             figures.put("set per CPU-second", load.set());
+            broker.settle();
             figures.put("sent per CPU-second, first", load.get());
             figures.put("sent per CPU-second, later", load.get());
         }

@@ -22,12 +22,14 @@ public final class LoadRun implements LoadEvents {
     private final List<LoadConnection> publishers = new ArrayList<>();
     private final List<LoadConnection> receivers = new ArrayList<>();
     private final Histogram latency = new Histogram(60 * SECOND, 3);
+    private final String run = Long.toString(System.nanoTime(), 36);
     private long ready;
     private long sent;
     private long arrived;
     private long received;
     private final long copies;
     private boolean measuring;
+    private boolean isClean = true;
 
     /** A run that has not begun. */
     public LoadRun(LoadSettings settings) throws IOException {
@@ -41,6 +43,12 @@ public final class LoadRun implements LoadEvents {
         this.selector = Selector.open();
         this.cpu = new BrokerCpu(settings.brokerPids());
         this.copies = settings.copies();
+    }
+
+    /** Gives publishers and subscribers persistent sessions, which are deleted after the run. */
+    public LoadRun persistent() {
+        isClean = false;
+        return this;
     }
 
     /** What a run measured. */
@@ -67,21 +75,31 @@ public final class LoadRun implements LoadEvents {
         phase(start + settings.seconds() * SECOND);
         double seconds = (System.nanoTime() - start) / (double) SECOND;
         Result result = new Result(seconds, cpu.seconds() - cpuBefore, received, cpu.residentMiB(), latency);
-        for (List<LoadConnection> all : List.of(publishers, receivers)) {
-            for (LoadConnection connection : all) {
-                connection.close();
-            }
+        disconnect();
+        if (!isClean) {
+            isClean = true;
+            connect();
+            disconnect();
         }
         selector.close();
         return result;
     }
 
+    private void disconnect() throws IOException {
+        for (List<LoadConnection> all : List.of(publishers, receivers)) {
+            for (LoadConnection connection : all) {
+                connection.close();
+            }
+            all.clear();
+        }
+        ready = 0;
+    }
+
     private void connect() throws IOException {
         InetSocketAddress address = new InetSocketAddress("127.0.0.1", settings.port());
-        String run = Long.toString(System.nanoTime(), 36);
         for (int i = 0; i < settings.receivers(); i++) {
             LoadConnection receiver =
-                    new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos(), true, tls);
+                    new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos(), isClean, tls);
             receivers.add(receiver);
             await(i + 1);
         }
@@ -94,7 +112,7 @@ public final class LoadRun implements LoadEvents {
         InetSocketAddress publishAddress = new InetSocketAddress("127.0.0.1", settings.publishPort());
         for (int i = 0; i < settings.publishers(); i++) {
             LoadConnection publisher = new LoadConnection(
-                    this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos(), true, tls);
+                    this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos(), isClean, tls);
             publishers.add(publisher);
             await(i + 1);
         }
