@@ -89,4 +89,9 @@ public final class Acl implements Authenticator, Authorizer {
     public Stance stance(ClientInfo client, Action action) {
         return rules == null ? Stance.DECIDES : rules.stance(client, action);
     }
+
+    @Override
+    public Stance stanceOnOrdinaryFilters(ClientInfo client) {
+        return rules != null && rules.allowsOrdinaryFilters(client) ? Stance.ALLOWS : Stance.DECIDES;
+    }
 }

@@ -1,6 +1,7 @@
 package org.rmqtt.acl;
 
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -14,8 +15,27 @@ import java.util.TreeMap;
 final class Beginnings<T> {
     private final NavigableMap<String, List<T>> things = new TreeMap<>();
 
+    /** The first characters of all beginnings. */
+    private final BitSet initials = new BitSet();
+
+    /** Those with an empty beginning, in the order in which they were added. */
+    private final List<T> unprefixed = things.computeIfAbsent("", any -> new ArrayList<>());
+
     void add(String beginning, T thing) {
+        if (!beginning.isEmpty()) {
+            initials.set(beginning.charAt(0));
+        }
         things.computeIfAbsent(beginning, any -> new ArrayList<>()).add(thing);
+    }
+
+    List<T> unprefixed() {
+        return unprefixed;
+    }
+
+    /** Whether the first character of a name or filter shows that it can meet only the {@link #unprefixed} ones. */
+    boolean meetsNoPrefix(String topic) {
+        char first = topic.isEmpty() ? '#' : topic.charAt(0);
+        return first != '#' && first != '+' && !initials.get(first);
     }
 
     /** What every topic name that a name or filter matches begins with; {@code a/#} matches {@code a}. */

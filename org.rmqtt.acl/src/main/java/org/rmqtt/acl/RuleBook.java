@@ -1,6 +1,7 @@
 package org.rmqtt.acl;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -88,11 +89,16 @@ final class RuleBook {
     }
 
     /** The rules that may be about a client and a topic, in their order. */
-    private SortedSet<Entry> candidates(ClientInfo client, String topic, boolean isFilter) {
+    private Collection<Entry> candidates(ClientInfo client, String topic) {
+        if (generalByTopic.meetsNoPrefix(topic)
+                && !byUser.containsKey(client.username())
+                && !byClientId.containsKey(client.clientId())) {
+            return generalByTopic.unprefixed();
+        }
         SortedSet<Entry> all = new TreeSet<>(IN_ORDER);
         all.addAll(byUser.getOrDefault(client.username(), List.of()));
         all.addAll(byClientId.getOrDefault(client.clientId(), List.of()));
-        generalByTopic.collect(Beginnings.of(topic), isFilter, all);
+        generalByTopic.collect(Beginnings.of(topic), Topics.hasWildcard(topic), all);
         return all;
     }
 
@@ -127,26 +133,30 @@ final class RuleBook {
     }
 
     Verdict.Known authorize(ClientInfo client, Authorizer.Action action, String topic) {
-        boolean isFilter = Topics.hasWildcard(topic);
         List<TopicRule> own = new ArrayList<>();
-        for (Entry entry : candidates(client, topic, isFilter)) {
-            Rule rule = entry.rule;
-            if (!isAbout(rule, client, action)) {
-                continue;
+        Verdict.Known last = otherwise;
+        for (Entry entry : candidates(client, topic)) {
+            if (isAbout(entry.rule, client, action)) {
+                if (entry.rule.covers(topic)) {
+                    last = entry.verdict;
+                    break;
+                }
+                addFilters(entry, client, topic, own);
             }
-            if (rule.topics() == null) {
-                own.add(entry.about(null, false));
-                break;
-            }
-            for (Rule.Topic each : rule.topics()) {
-                if (isFilter || topic.startsWith(each.beginning())) {
-                    each.filter()
-                            .filters(client, rule.allows())
-                            .forEach(filter -> own.add(entry.about(filter, each.literal())));
+        }
+        return own.isEmpty()
+                ? last
+                : TopicRule.decide(own, action, topic, QoS.AT_MOST_ONCE, false).orElse(last);
+    }
+
+    private static void addFilters(Entry entry, ClientInfo client, String topic, List<TopicRule> own) {
+        for (Rule.Topic each : entry.rule.topics()) {
+            if (each.mayMeet(topic)) {
+                for (String filter : each.filter().filters(client, entry.rule.allows())) {
+                    own.add(entry.about(filter, each.literal()));
                 }
             }
         }
-        return TopicRule.decide(own, action, topic, QoS.AT_MOST_ONCE, false).orElse(otherwise);
     }
 
     Authorizer.Stance stance(ClientInfo client, Authorizer.Action action) {
@@ -166,6 +176,23 @@ final class RuleBook {
             }
         }
         return allowsSome ? Authorizer.Stance.DECIDES : Authorizer.Stance.DENIES;
+    }
+
+    /** See {@link Authorizer#stanceOnOrdinaryFilters}; false is always safe. */
+    boolean allowsOrdinaryFilters(ClientInfo client) {
+        for (Entry entry : candidates(client)) {
+            Rule rule = entry.rule;
+            if (!isAbout(rule, client, Authorizer.Action.SUBSCRIBE)) {
+                continue;
+            }
+            if (rule.topics() == null || rule.allowsHash()) {
+                return rule.allows();
+            }
+            if (!rule.allows() && rule.topics().stream().anyMatch(Rule.Topic::mayMeetOrdinaryFilter)) {
+                return false;
+            }
+        }
+        return false;
     }
 
     private static boolean isAbout(Rule rule, ClientInfo client, Authorizer.Action action) {

@@ -18,11 +18,14 @@ import org.rmqtt.acl.rule.Rule;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.Network;
+import org.rmqtt.api.security.TopicRule;
+import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.Grants;
 
 class RuleBookTest {
@@ -56,6 +59,7 @@ class RuleBookTest {
         ClientInfo client = client("c", user, address);
         assertThat(book.authorize(client, Authorizer.Action.SUBSCRIBE, filter).allowed())
                 .isEqualTo(allowed);
+        assertThat(book.allowsOrdinaryFilters(client)).isTrue();
         assertThat(book.stance(client, Authorizer.Action.PUBLISH)).isEqualTo(Authorizer.Stance.ALLOWS);
     }
 
@@ -112,11 +116,28 @@ class RuleBookTest {
         return some.isEmpty() ? "#" : random.nextInt(3) == 0 ? some + "/#" : some;
     }
 
+    /** Checks every topic of every rule, without an index or a shortcut. */
+    private static boolean allows(List<Rule> rules, ClientInfo client, String wanted) {
+        List<TopicRule> all = new ArrayList<>();
+        for (Rule rule : rules) {
+            Verdict.Known verdict = new Verdict.Known(rule.allows(), null, false, 0);
+            for (Rule.Topic topic : rule.topics()) {
+                for (String filter : topic.filter().filters(client, rule.allows())) {
+                    all.add(new TopicRule(
+                            verdict, rule.control().actions(), filter, topic.literal(), TopicRule.ANY_QOS, null));
+                }
+            }
+        }
+        return TopicRule.decide(all, Authorizer.Action.SUBSCRIBE, wanted, QoS.AT_MOST_ONCE, false)
+                .map(Verdict.Known::allowed)
+                .orElse(false);
+    }
+
     /** Those about one client id are all looked at, whatever the topic. */
     @Test
     void rulesThatAreFoundByTopicSayWhatAllOfThemSay() {
         Random random = new Random(7);
-        for (int round = 0; round < 200; round++) {
+        for (int round = 0; round < 1000; round++) {
             List<String> rules = new ArrayList<>();
             for (int i = 0; i < 8; i++) {
                 String[] levels = {"a", "ab", "b", "", "+", "$s", "%c", "a%c"};
@@ -132,12 +153,21 @@ class RuleBookTest {
             RuleBook all = book(rules.stream()
                     .map(rule -> rule.replace("WHO", "{clientid = '" + id + "'}"))
                     .toArray(String[]::new));
+            List<Rule> parsed = rules.stream()
+                    .map(rule -> Rule.parse(rule.replace("WHO", "'all'")))
+                    .toList();
             ClientInfo client = client(id, "ada", "::2");
             for (int i = 0; i < 100; i++) {
                 String wanted = filter(random, "a", "ab", "b", "", "+", "$s");
+                if (found.allowsOrdinaryFilters(client) && !wanted.matches("[$+#].*")) {
+                    assertThat(allows(parsed, client, wanted))
+                            .as("%s by %s", wanted, rules)
+                            .isTrue();
+                }
                 assertThat(found.authorize(client, Authorizer.Action.SUBSCRIBE, wanted))
                         .as(() -> wanted + " of " + id + " by " + rules)
-                        .isEqualTo(all.authorize(client, Authorizer.Action.SUBSCRIBE, wanted));
+                        .isEqualTo(all.authorize(client, Authorizer.Action.SUBSCRIBE, wanted))
+                        .returns(allows(parsed, client, wanted), Verdict.Known::allowed);
             }
         }
     }
@@ -227,5 +257,12 @@ class RuleBookTest {
                 .isFalse();
         assertThat(book.authorize(client, Authorizer.Action.PUBLISH, "other").allowed())
                 .isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'a/b'", "'#'", "'+/b'", "'/#'", "'%c/#'", "'${clientid}'", "{eq = 'a/#'}"})
+    void ordinaryFiltersAreCheckedIfARuleMayDenyOne(String topic) {
+        RuleBook book = book("['deny', 'all', 'subscribe', ['$SYS/#', " + topic + "]]", "['allow', 'all']");
+        assertThat(book.allowsOrdinaryFilters(client("c", "ada", "::2"))).isFalse();
     }
 }

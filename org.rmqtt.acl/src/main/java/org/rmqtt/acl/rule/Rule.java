@@ -55,8 +55,43 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
      * @param filter with placeholders
      * @param literal whether it is written as {@code { eq = "…" }}
      * @param beginning what every topic name that it matches begins with
+     * @param isHash whether the filter is {@code #}
      */
-    public record Topic(Template filter, boolean literal, String beginning) {}
+    public record Topic(Template filter, boolean literal, String beginning, boolean isHash) {
+        /** False only if this entry affects nothing but requests that begin with {@code $} or a wildcard. */
+        public boolean mayMeetOrdinaryFilter() {
+            return !(literal && isHash) && !beginning.startsWith("$");
+        }
+
+        /** False only if this entry has no effect on a request for the name or filter. */
+        public boolean mayMeet(String topic) {
+            if (literal && isHash) {
+                return topic.startsWith("#") || topic.startsWith("+");
+            }
+            for (int i = 0; i < beginning.length() && i < topic.length(); i++) {
+                char next = topic.charAt(i);
+                if (next != beginning.charAt(i)) {
+                    return next == '+' || next == '#';
+                }
+            }
+            return true;
+        }
+    }
+
+    /** Whether this rule decides every request for a name or filter that no earlier rule has decided. False is always safe. */
+    public boolean covers(String topic) {
+        return topics == null || allowsHash() && !topic.startsWith("$");
+    }
+
+    /** Whether this rule, which must have topics, allows all that {@code #} matches. */
+    public boolean allowsHash() {
+        for (Topic each : topics) {
+            if (allows && each.isHash && !each.literal) {
+                return true;
+            }
+        }
+        return false;
+    }
 
     /**
      * Reads a rule as TOML has it.
@@ -130,7 +165,10 @@ public record Rule(boolean allows, Who who, Control control, List<Topic> topics,
                 throw new IllegalArgumentException("'" + filter + "' is not a valid topic filter");
             }
             topics.add(new Topic(
-                    new Template(filter, PLACEHOLDERS), !(entry instanceof String), VARIABLE.split(filter, 2)[0]));
+                    new Template(filter, PLACEHOLDERS),
+                    !(entry instanceof String),
+                    VARIABLE.split(filter, 2)[0],
+                    filter.equals("#")));
         }
         return topics;
     }

@@ -48,6 +48,14 @@ public interface Authorizer {
     }
 
     /**
+     * As {@link #stance}, for subscriptions to filters that begin with none of {@code $}, {@code +} and {@code #}. An authorizer that
+     * guards only {@code $SYS/#} and {@code #} need not be asked about those.
+     */
+    default Stance stanceOnOrdinaryFilters(ClientInfo client) {
+        return stance(client, Action.SUBSCRIBE);
+    }
+
+    /**
      * Which topics a client may receive, whatever it has subscribed to; null for all. The test is asked about every message for that
      * client, on its loop, until the rules change. A message is sent only if the tests of all authorisers pass.
      */

@@ -3,6 +3,7 @@ package org.rmqtt.core.client;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
@@ -33,6 +34,9 @@ final class Authorization {
     private boolean publishesFreely;
     private boolean subscribesFreely;
     private boolean isClosed;
+
+    /** Null until the client subscribes under the current rules. */
+    private Authorizer.Stance onOrdinaryFilters;
 
     /** One question. */
     record Request(Authorizer.Action action, String topic, QoS qos, boolean retain) {
@@ -68,6 +72,7 @@ final class Authorization {
         }
         version = hooksVersion();
         stamp++;
+        onOrdinaryFilters = null;
         publishesFreely = stance(hooks, client, Authorizer.Action.PUBLISH) == Authorizer.Stance.ALLOWS;
         subscribesFreely = stance(hooks, client, Authorizer.Action.SUBSCRIBE) == Authorizer.Stance.ALLOWS;
         if (kept != null) {
@@ -77,6 +82,11 @@ final class Authorization {
 
     /** What all authorisers together say to every request of a kind. */
     static Authorizer.Stance stance(Hooks hooks, ClientInfo client, Authorizer.Action action) {
+        return combined(hooks, client, authorizer -> authorizer.stance(client, action));
+    }
+
+    private static Authorizer.Stance combined(
+            Hooks hooks, ClientInfo client, Function<Authorizer, Authorizer.Stance> question) {
         if (client.superuser()) {
             return Authorizer.Stance.ALLOWS;
         }
@@ -85,7 +95,7 @@ final class Authorization {
         }
         for (Ranked.Named<Authorizer> each : hooks.authorizers().all()) {
             try {
-                Authorizer.Stance stance = each.service().stance(client, action);
+                Authorizer.Stance stance = question.apply(each.service());
                 if (stance != Authorizer.Stance.ABSTAINS) {
                     return stance;
                 }
@@ -158,6 +168,18 @@ final class Authorization {
     boolean isOpen(Authorizer.Action action) {
         stamp();
         return action == Authorizer.Action.PUBLISH ? publishesFreely : subscribesFreely;
+    }
+
+    /** Whether it is known without asking that the client may subscribe to a valid filter. */
+    boolean isAllowed(String filter) {
+        if (isOpen(Authorizer.Action.SUBSCRIBE)) {
+            return true;
+        }
+        if (onOrdinaryFilters == null) {
+            onOrdinaryFilters = combined(hooks, client, authorizer -> authorizer.stanceOnOrdinaryFilters(client));
+        }
+        char first = filter.charAt(0);
+        return onOrdinaryFilters == Authorizer.Stance.ALLOWS && first != '$' && first != '+' && first != '#';
     }
 
     /** Whether it is known without asking that a message may be published. */

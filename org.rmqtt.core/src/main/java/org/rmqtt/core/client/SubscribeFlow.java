@@ -213,7 +213,7 @@ final class SubscribeFlow {
             authorized(TenantBoundary.CLOSED, pending, place, filter, options);
             return true;
         }
-        if (authorization.isOpen(Authorizer.Action.SUBSCRIBE)) {
+        if (authorization.isAllowed(filter.filter())) {
             authorized(Permission.UNDISPUTED, pending, place, filter, options);
             return true;
         }
