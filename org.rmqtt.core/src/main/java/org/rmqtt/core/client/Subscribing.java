@@ -5,7 +5,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -13,6 +12,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
+import org.rmqtt.core.session.RetainedReplay;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.state.Command;
@@ -147,15 +147,16 @@ public final class Subscribing {
         }
         String matched = filter.filter().filter();
         long now = session.context().env().currentTimeMillis();
-        List<Message> found = services.retained().select(matched, now);
-        for (Message own : services.retained().select(DirectTopics.of(session.clientId(), matched), now)) {
+        RetainedReplay replay = new RetainedReplay(services.retained(), filter.options());
+        services.retained().selectSlots(matched, now, replay::add);
+        services.retained().selectSlots(DirectTopics.of(session.clientId(), matched), now, (slot, own) -> {
             // behind the prefix a wildcard matches $ too
             if (Topics.matches(matched, DirectTopics.shown(own).topic())) {
-                found.add(own);
+                replay.add(slot, own);
             }
-        }
-        if (!found.isEmpty()) {
-            session.outbound().replay(found, filter.options());
+        });
+        if (replay.remaining() > 0) {
+            session.outbound().replay(replay);
         }
     }
 }

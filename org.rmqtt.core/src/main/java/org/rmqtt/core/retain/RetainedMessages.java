@@ -6,6 +6,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -453,6 +454,17 @@ public final class RetainedMessages {
         return available ? trie.get(topic) : null;
     }
 
+    /** The same for the topic of a slot. */
+    public Message currentIn(RetainedSlot slot) {
+        Message message = slot.message;
+        return message != null && available ? message : current(slot.topic());
+    }
+
+    /** The slot of a topic, or null; never waits. */
+    public RetainedSlot slot(String topic) {
+        return trie.slot(topic);
+    }
+
     /** The messages whose topics match a filter and that have not expired; never waits. */
     public List<Message> select(String filter, long nowMillis) {
         List<Message> found = new ArrayList<>();
@@ -462,11 +474,15 @@ public final class RetainedMessages {
 
     /** Gives those messages to a sink, on the calling thread. */
     void select(String filter, long nowMillis, Consumer<Message> sink) {
-        trie.select(filter, message -> {
+        selectSlots(filter, nowMillis, (slot, message) -> sink.accept(message));
+    }
+
+    /** The same, with the slot of each message. */
+    public void selectSlots(String filter, long nowMillis, BiConsumer<RetainedSlot, Message> sink) {
+        trie.select(filter, (slot, message) -> {
             if (!message.isExpired(nowMillis)) {
-                sink.accept(message);
+                sink.accept(slot, message);
             }
-            return true;
         });
     }
 

@@ -3,8 +3,8 @@ package org.rmqtt.core.retain;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.memory.Holder;
@@ -21,7 +21,7 @@ final class RetainedTree {
     /** A place in the tree and what is known of the version. */
     private static final int PLACE = 200;
 
-    private final TopicTrie<Message> trie = new TopicTrie<>();
+    private final TopicTrie<RetainedSlot> trie = new TopicTrie<>();
     private final AtomicInteger count = new AtomicInteger();
     private final Map<Tenant, Integer> tenantCounts = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
@@ -32,6 +32,12 @@ final class RetainedTree {
 
     /** The message of a topic, or null. */
     Message get(String topic) {
+        RetainedSlot slot = slot(topic);
+        return slot == null ? null : slot.message;
+    }
+
+    /** The slot of a topic, or null. */
+    RetainedSlot slot(String topic) {
         return trie.get(topic);
     }
 
@@ -53,27 +59,35 @@ final class RetainedTree {
 
     /** Whether there is memory for a message; always if it is not larger than the one that it replaces. */
     boolean hasRoomFor(Message message) {
-        Message old = trie.get(message.topic());
+        if (budget.admits(budget.held(Holder.RETAINED), Weight.of(message) + PLACE, TIMES)) {
+            return true;
+        }
+        Message old = get(message.topic());
         int more = Weight.of(message) - (old == null ? -PLACE : Weight.of(old));
         return more <= 0 || budget.admits(budget.held(Holder.RETAINED), more, TIMES);
     }
 
     /** Keeps a message in place of the one that there may be. */
     void put(Message message) {
-        Message old = trie.get(message.topic());
-        trie.put(message.topic(), message);
-        if (old == null) {
+        RetainedSlot slot = slot(message.topic());
+        Message old = slot == null ? null : slot.message;
+        if (slot == null) {
+            trie.put(message.topic(), new RetainedSlot(message));
             count(message, 1);
+        } else {
+            slot.message = message;
         }
         budget.add(Holder.RETAINED, Weight.of(message) - (old == null ? -PLACE : Weight.of(old)));
     }
 
     /** Removes the message of a topic; false if there is none. */
     boolean remove(String topic) {
-        Message old = trie.get(topic);
-        if (old == null) {
+        RetainedSlot slot = slot(topic);
+        if (slot == null) {
             return false;
         }
+        Message old = slot.message;
+        slot.message = null;
         trie.remove(topic);
         count(old, -1);
         budget.add(Holder.RETAINED, -PLACE - Weight.of(old));
@@ -81,10 +95,21 @@ final class RetainedTree {
     }
 
     void forEach(Consumer<Message> action) {
-        trie.forEach(action);
+        trie.forEach(slot -> {
+            Message message = slot.message;
+            if (message != null) {
+                action.accept(message);
+            }
+        });
     }
 
-    void select(String filter, Predicate<Message> visitor) {
-        trie.select(filter, visitor);
+    void select(String filter, BiConsumer<RetainedSlot, Message> visitor) {
+        trie.select(filter, slot -> {
+            Message message = slot.message;
+            if (message != null) {
+                visitor.accept(slot, message);
+            }
+            return true;
+        });
     }
 }

@@ -10,7 +10,6 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
@@ -419,12 +418,7 @@ public final class Outbound {
     }
 
     /** Retained messages for a new subscription; they go out as the client takes them, after those before them. */
-    public void replay(List<Message> found, SubscriptionOptions options) {
-        assert session.loop().isInside();
-        replay(new RetainedReplay(session.context().services().retained(), found, options));
-    }
-
-    void replay(RetainedReplay next) {
+    public void replay(RetainedReplay next) {
         assert session.loop().isInside();
         if (debt == null) {
             debt = new RetainedDebt(session);

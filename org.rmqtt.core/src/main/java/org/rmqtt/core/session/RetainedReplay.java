@@ -1,54 +1,63 @@
 package org.rmqtt.core.session;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Objects;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedSlot;
 
 /**
  * The retained messages of one new subscription on their way to the client. They are looked up once, and each is sent when
- * its turn comes if it is still the one that is retained. Only names and numbers are kept. Confined to the session's loop.
+ * its turn comes if it is still the one that is retained. Only slots and numbers are kept. Confined to the session's loop.
  */
-final class RetainedReplay {
+public final class RetainedReplay {
     private final RetainedMessages store;
-    private final String[] topics;
-    private final long[] numbers;
+    private final List<RetainedSlot> slots = new ArrayList<>();
+    private long[] numbers = new long[1];
     private final QoS granted;
     private final int[] subscriptionIds;
     private int next;
     private boolean replaced;
 
-    RetainedReplay(RetainedMessages store, List<Message> found, SubscriptionOptions options) {
-        this(store, found, options.qos(), options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()});
+    /** An empty replay for a subscription. */
+    public RetainedReplay(RetainedMessages store, SubscriptionOptions options) {
+        this(store, options.qos(), options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()});
     }
 
     /** What another node has not sent. */
     RetainedReplay(RetainedMessages store, SessionContent.Owed owed) {
-        this(
-                store,
-                owed.topics().stream()
-                        .map(store::current)
-                        .filter(Objects::nonNull)
-                        .toList(),
-                owed.qos(),
-                owed.subscriptionIds());
+        this(store, owed.qos(), owed.subscriptionIds());
+        for (String topic : owed.topics()) {
+            RetainedSlot slot = store.slot(topic);
+            Message message = slot == null ? null : store.currentIn(slot);
+            if (message != null) {
+                add(slot, message);
+            }
+        }
     }
 
-    private RetainedReplay(RetainedMessages store, List<Message> found, QoS granted, int[] subscriptionIds) {
+    private RetainedReplay(RetainedMessages store, QoS granted, int[] subscriptionIds) {
         this.store = store;
-        this.topics = found.stream().map(Message::topic).toArray(String[]::new);
-        this.numbers = found.stream().mapToLong(Message::number).toArray();
         this.granted = granted;
         this.subscriptionIds = subscriptionIds;
     }
 
+    /** Appends a message that was found in a slot. */
+    public void add(RetainedSlot slot, Message message) {
+        if (slots.size() == numbers.length) {
+            numbers = Arrays.copyOf(numbers, 2 * numbers.length);
+        }
+        numbers[slots.size()] = message.number();
+        slots.add(slot);
+    }
+
     /** The next message, which stays the next one until {@link #sent}; null when there is none. */
     Queued peek(long nowMillis) {
-        for (; next < topics.length; next++) {
-            Message message = store.current(topics[next]);
+        for (; next < slots.size(); next++) {
+            Message message = store.currentIn(slots.get(next));
             if (message != null && message.number() != numbers[next]) {
                 replaced = true;
             } else if (message != null && !message.isExpired(nowMillis)) {
@@ -61,10 +70,10 @@ final class RetainedReplay {
     /** What is left of those that are still retained. */
     SessionContent.Owed left() {
         List<String> left = new ArrayList<>();
-        for (int i = next; i < topics.length; i++) {
-            Message message = store.current(topics[i]);
+        for (int i = next; i < slots.size(); i++) {
+            Message message = store.currentIn(slots.get(i));
             if (message != null && message.number() == numbers[i]) {
-                left.add(topics[i]);
+                left.add(message.topic());
             }
         }
         return new SessionContent.Owed(left, granted, subscriptionIds);
@@ -81,7 +90,7 @@ final class RetainedReplay {
     }
 
     /** How many messages are left. */
-    int remaining() {
-        return topics.length - next;
+    public int remaining() {
+        return slots.size() - next;
     }
 }
