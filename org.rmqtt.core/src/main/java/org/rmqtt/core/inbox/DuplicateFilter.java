@@ -1,11 +1,13 @@
 package org.rmqtt.core.inbox;
 
+import com.google.protobuf.ByteString;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.wire.KeptProto;
 
@@ -38,6 +40,23 @@ final class DuplicateFilter {
         long recorded;
 
         long record;
+    }
+
+    /** Encoded only when it is written: under load, most are replaced before that. */
+    private record Taken(long number, ByteString missing) implements JournalRecord {
+        @Override
+        public byte[] bytes() {
+            return KeptProto.newBuilder()
+                    .setTaken(number)
+                    .setMissing(missing)
+                    .build()
+                    .toByteArray();
+        }
+
+        @Override
+        public int weight() {
+            return JournalRecord.super.weight() + missing.size();
+        }
     }
 
     DuplicateFilter(LoopInboxes loop) {
@@ -95,9 +114,7 @@ final class DuplicateFilter {
         sequence.window.add(number);
         sequence.recorded = sequence.recorded == 0 ? number : Math.max(sequence.recorded, number);
         long before = sequence.record;
-        sequence.record = log.append(RawRecord.of(KeptProto.newBuilder()
-                .setTaken(sequence.recorded)
-                .setMissing(sequence.window.missing(sequence.recorded))));
+        sequence.record = log.append(new Taken(sequence.recorded, sequence.window.missing(sequence.recorded)));
         log.drop(before);
     }
 

@@ -208,9 +208,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     public void received(Runnable whenCommitted) {
         InboxLog log = inbox.log();
         long before = record;
-        record = log.append(RawRecord.of(KeptProto.newBuilder()
-                .setReleased(
-                        KeptReleasedProto.newBuilder().setPacketId(packetId).setNumber(filterNumber()))));
+        record = log.append(new Released(packetId, filterNumber()));
         log.drop(before);
         if (state == State.UNWRITTEN) {
             state = State.WRITTEN;
@@ -292,6 +290,13 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
                 share == null ? null : share.filter().text(),
                 order,
                 payloadNumber == 0 ? message : null);
+    }
+
+    private record Released(int packetId, long number) implements JournalRecord {
+        @Override
+        public byte[] bytes() {
+            return WireEntries.released(packetId, number);
+        }
     }
 
     private record PayloadRecord(Message message) implements JournalRecord {

@@ -1,6 +1,5 @@
 package org.rmqtt.core.inbox;
 
-import java.util.ArrayDeque;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.LoopJournal;
 
@@ -31,7 +30,16 @@ public final class InboxLog implements LoopJournal.Syncable {
         SURRENDERED
     }
 
-    private record Waiter(long position, Runnable action) {}
+    private static final class Waiter {
+        final long position;
+        final Runnable action;
+        Waiter next;
+
+        Waiter(long position, Runnable action) {
+            this.position = position;
+            this.action = action;
+        }
+    }
 
     private final RecordSet records;
     private final LoopJournal journal;
@@ -45,7 +53,10 @@ public final class InboxLog implements LoopJournal.Syncable {
     private long synced;
     private long committed;
     private boolean isSyncRequested;
-    private ArrayDeque<Waiter> waiters;
+
+    // a linked queue, which an idle session does not pay for; both are null if it is empty
+    private Waiter firstWaiter;
+    private Waiter lastWaiter;
 
     private InboxLog(RecordSet records, LoopJournal journal, long committed) {
         this.records = records;
@@ -151,8 +162,13 @@ public final class InboxLog implements LoopJournal.Syncable {
             action.run();
             return;
         }
-        waiters = waiters == null ? new ArrayDeque<>(2) : waiters;
-        waiters.add(new Waiter(position, action));
+        Waiter waiter = new Waiter(position, action);
+        if (lastWaiter == null) {
+            firstWaiter = waiter;
+        } else {
+            lastWaiter.next = waiter;
+        }
+        lastWaiter = waiter;
         sync();
     }
 
@@ -180,12 +196,20 @@ public final class InboxLog implements LoopJournal.Syncable {
     /** Commits what all replicas have now. */
     public void advance() {
         committed = Math.max(committed, followers == null ? synced : followers.committed(synced));
-        while (waiters != null && !waiters.isEmpty() && waiters.peek().position() <= committed) {
-            waiters.remove().action().run();
+        while (firstWaiter != null && firstWaiter.position <= committed) {
+            releaseFirstWaiter();
         }
-        if (waiters != null && waiters.isEmpty()) {
-            waiters = null;
+    }
+
+    private void releaseFirstWaiter() {
+        Waiter first = firstWaiter;
+        firstWaiter = first.next;
+        // once promoted, a dead waiter would keep all its successors alive
+        first.next = null;
+        if (firstWaiter == null) {
+            lastWaiter = null;
         }
+        first.action.run();
     }
 
     /** The session has ended. Records that are only in the journal are dropped by the queue, which may read them first. */
@@ -213,10 +237,8 @@ public final class InboxLog implements LoopJournal.Syncable {
         if (before != null) {
             before.end();
         }
-        ArrayDeque<Waiter> left = waiters;
-        waiters = null;
-        if (left != null) {
-            left.forEach(waiter -> waiter.action().run());
+        while (firstWaiter != null) {
+            releaseFirstWaiter();
         }
     }
 }

@@ -4,9 +4,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.wire.KeptPickProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReceivedProto;
@@ -74,14 +76,21 @@ public final class ReceivedPublishes {
     }
 
     private void write(int packetId, Received known) {
-        KeptReceivedProto.Builder proto =
-                KeptReceivedProto.newBuilder().setPacketId(packetId).setNumber(known.number);
-        known.picks.forEach(pick -> proto.addPicks(
-                KeptPickProto.newBuilder().setFilter(pick.filter()).setClientId(pick.clientId())));
         Received before = received.put(packetId, known);
         long replaced = before == null ? 0 : before.record;
-        known.record = inbox.log().append(RawRecord.of(KeptProto.newBuilder().setReceived(proto)));
+        known.record = inbox.log().append(record(packetId, known.number, known.picks));
         inbox.log().drop(replaced);
+    }
+
+    private static JournalRecord record(int packetId, long number, List<SharedPick> picks) {
+        if (picks.isEmpty()) {
+            return () -> WireEntries.received(packetId, number);
+        }
+        KeptReceivedProto.Builder proto =
+                KeptReceivedProto.newBuilder().setPacketId(packetId).setNumber(number);
+        picks.forEach(pick -> proto.addPicks(
+                KeptPickProto.newBuilder().setFilter(pick.filter()).setClientId(pick.clientId())));
+        return RawRecord.of(KeptProto.newBuilder().setReceived(proto));
     }
 
     /** The members of shared groups that were chosen for a message. */

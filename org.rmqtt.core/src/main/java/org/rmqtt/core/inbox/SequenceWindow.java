@@ -68,7 +68,7 @@ final class SequenceWindow {
 
     /** A bit for each number that is missing before another one, beginning right before that; nothing if there is none. */
     ByteString missing(long number) {
-        if (number - lastGap >= SPAN) {
+        if (number - lastGap > span(number)) {
             return ByteString.EMPTY;
         }
         BitSet without = new BitSet();

@@ -15,6 +15,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.KeptProto;
 
@@ -181,10 +182,7 @@ public final class PersistentRetained implements PersistentPart, RetainStore {
         return new JournalRecord() {
             @Override
             public byte[] bytes() {
-                return KeptProto.newBuilder()
-                        .setRetained(WireMessages.encode(message))
-                        .build()
-                        .toByteArray();
+                return WireEntries.retained(message);
             }
 
             @Override

@@ -10,6 +10,8 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptReceivedProto;
+import org.rmqtt.wire.KeptReleasedProto;
 import org.rmqtt.wire.MessageProto;
 
 /**
@@ -87,6 +89,33 @@ public final class WireEntries {
                 .put(KeptCopyProto.NUMBER_FIELD_NUMBER, number)
                 .putFixed(KeptCopyProto.SET_FIELD_NUMBER, set)
                 .put(KeptCopyProto.RECORD_FIELD_NUMBER, record)
+                .bytes;
+    }
+
+    /** A {@code KeptProto} with a retained message. */
+    public static byte[] retained(Message message) {
+        MessageParts parts = MessageParts.of(message);
+        int size = parts.length();
+        return parts.into(new WireEntries(delimited(size)).begin(KeptProto.RETAINED_FIELD_NUMBER, size)).bytes;
+    }
+
+    /** A {@code KeptProto} with the packet identifier of an incoming QoS 2 message that goes to no shared group. */
+    public static byte[] received(int packetId, long number) {
+        int size = size(packetId) + fixedSize(number);
+        return new WireEntries(delimited(size))
+                .begin(KeptProto.RECEIVED_FIELD_NUMBER, size)
+                .put(KeptReceivedProto.PACKET_ID_FIELD_NUMBER, packetId)
+                .putFixed(KeptReceivedProto.NUMBER_FIELD_NUMBER, number)
+                .bytes;
+    }
+
+    /** A {@code KeptProto} with the packet identifier of an outgoing QoS 2 message after PUBREC. */
+    public static byte[] released(int packetId, long number) {
+        int size = size(packetId) + fixedSize(number);
+        return new WireEntries(delimited(size))
+                .begin(KeptProto.RELEASED_FIELD_NUMBER, size)
+                .put(KeptReleasedProto.PACKET_ID_FIELD_NUMBER, packetId)
+                .putFixed(KeptReleasedProto.NUMBER_FIELD_NUMBER, number)
                 .bytes;
     }
 

@@ -16,6 +16,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.KeptReceivedProto;
+import org.rmqtt.wire.KeptReleasedProto;
 import org.rmqtt.wire.MessageProto;
 
 /** The generated code is the judge. */
@@ -126,6 +128,40 @@ class WireEntriesTest {
 
             assertThat(WireEntries.copy(copy.getInbox(), copy.getNumber(), copy.getSet(), record))
                     .isEqualTo(KeptProto.newBuilder().setCopy(copy).build().toByteArray());
+        }
+    }
+
+    @Test
+    void aRetainedMessageHasTheSameBytes() {
+        for (int i = 0; i < 1000; i++) {
+            Message message = message();
+            assertThat(WireEntries.retained(message))
+                    .isEqualTo(KeptProto.newBuilder()
+                            .setRetained(generated(message))
+                            .build()
+                            .toByteArray());
+        }
+    }
+
+    @Test
+    void theRecordsOfQos2HaveTheSameBytes() {
+        for (int i = 0; i < 1000; i++) {
+            int packetId = 1 + random.nextInt(65_535);
+            long number = number();
+            assertThat(WireEntries.received(packetId, number))
+                    .isEqualTo(KeptProto.newBuilder()
+                            .setReceived(KeptReceivedProto.newBuilder()
+                                    .setPacketId(packetId)
+                                    .setNumber(number))
+                            .build()
+                            .toByteArray());
+            assertThat(WireEntries.released(packetId, number))
+                    .isEqualTo(KeptProto.newBuilder()
+                            .setReleased(KeptReleasedProto.newBuilder()
+                                    .setPacketId(packetId)
+                                    .setNumber(number))
+                            .build()
+                            .toByteArray());
         }
     }
 }

@@ -28,6 +28,10 @@ final class Drops {
 
     private long allTo;
 
+    // the page of the last call; null if there is none
+    private BitSet lastPage;
+    private long lastPlace;
+
     void add(long number) {
         if (number > allTo) {
             page(number / PAGE).set((int) (number % PAGE));
@@ -35,13 +39,18 @@ final class Drops {
     }
 
     private BitSet page(long place) {
-        return pages.computeIfAbsent(place, any -> new BitSet());
+        if (lastPage == null || lastPlace != place) {
+            lastPlace = place;
+            lastPage = pages.computeIfAbsent(place, any -> new BitSet());
+        }
+        return lastPage;
     }
 
     /** Everything up to a number. */
     void addAllTo(long number) {
         allTo = number;
         pages.clear();
+        lastPage = null;
     }
 
     void add(Drops later) {

@@ -121,13 +121,12 @@ final class Intake {
             newest = latest.get();
         }
         Step first = newest;
-        while (first.before.kind != Kind.TAKEN) {
-            first.before.next = first;
-            first = first.before;
+        for (Step before = first.before; before.kind != Kind.TAKEN; before = first.before) {
+            first.before = null;
+            before.next = first;
+            first = before;
         }
-        for (Step step = first; step != null; step = step.next) {
-            step.before = null;
-        }
+        first.before = null;
         return first;
     }
 }
