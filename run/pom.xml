@@ -236,7 +236,8 @@
                 <concat destfile="${project.build.directory}/index" append="false" fixlastline="yes">
                   <sort><fileset dir="${project.build.directory}/sums" includes="*.md5"/></sort>
                 </concat>
-                <jar destfile="${project.build.directory}/rmqtt.jar" filesetmanifest="skip" duplicate="preserve">
+                <!-- the bundles are compressed already, and inflating them would delay the first start -->
+                <jar destfile="${project.build.directory}/rmqtt.jar" compress="false" filesetmanifest="skip" duplicate="preserve">
                   <manifest>
                     <attribute name="Main-Class" value="org.rmqtt.launcher.Main"/>
                     <attribute name="Implementation-Title" value="RMQTT"/>

@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.felix.framework.FrameworkFactory;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleEvent;
@@ -28,7 +29,13 @@ final class Server implements AutoCloseable {
     private static final String STARTED =
             "(&(objectClass=org.osgi.service.condition.Condition)(osgi.condition.id=rmqtt.started))";
 
-    /** A node that has not started by then waits for others, or cannot, and operators want to see why. */
+    /** The runtime registers it before it starts the plug-ins. */
+    private static final String BOOTING = "(objectClass=org.rmqtt.api.broker.PluginRegistry)";
+
+    /** Until the plug-ins start, the console would only compete for the CPU. This limit is for a core that fails to start. */
+    private static final long BOOTING_MILLIS = 10_000;
+
+    /** A node whose plug-ins take longer is waiting for something, and operators need the console to see why. */
     private static final long STARTED_MILLIS = 1500;
 
     private static final Logger LOG = LoggerFactory.getLogger(Server.class);
@@ -42,6 +49,7 @@ final class Server implements AutoCloseable {
     private final Framework framework;
     private final Path cache;
     private final AtomicBoolean stopping = new AtomicBoolean();
+    private final CountDownLatch booting = new CountDownLatch(1);
     private final CountDownLatch started = new CountDownLatch(1);
     private volatile Installation installation;
 
@@ -58,6 +66,7 @@ final class Server implements AutoCloseable {
         installation = new Installation(context, bundles);
         installation.installFirst();
         context.registerService(Runnable.class, this::installRest, new Hashtable<>(Map.of(INSTALLS, "rest")));
+        context.addServiceListener((AllServiceListener) event -> booting.countDown(), BOOTING);
         context.addServiceListener(event -> started.countDown(), STARTED);
         context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
         framework.start();
@@ -77,6 +86,7 @@ final class Server implements AutoCloseable {
 
     private void bundleChanged(BundleEvent event) {
         if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID) {
+            booting.countDown();
             started.countDown();
             try {
                 installation.end();
@@ -89,6 +99,7 @@ final class Server implements AutoCloseable {
     /** Starts what comes afterwards, and waits until the framework has stopped. */
     void await() {
         try {
+            booting.await(BOOTING_MILLIS, TimeUnit.MILLISECONDS);
             started.await(STARTED_MILLIS, TimeUnit.MILLISECONDS);
             if (!stopping.get() && framework.getState() == Bundle.ACTIVE) {
                 installRest();

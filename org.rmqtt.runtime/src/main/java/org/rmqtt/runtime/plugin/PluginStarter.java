@@ -107,6 +107,9 @@ public final class PluginStarter {
     /** What the first clients need is loaded when they connect, and that comes before what else there is to do. */
     private static final long FIRST_CLIENTS_MILLIS = 250;
 
+    /** A listed HTTP API starts after this time even if the listeners are still closed, so that it can report why. */
+    private static final long MAX_DEFERRAL_MILLIS = 1500;
+
     private static final long LOOK_AFTER_SECONDS = 3;
 
     /** Components also start and fail without a bundle event, when their configuration comes. */
@@ -209,13 +212,16 @@ public final class PluginStarter {
             if (before.contains(name)) {
                 continue;
             }
-            if (listed.contains(name)) {
+            if (listed.contains(name) && isDeferred(name, listed)) {
+                afterwards(() -> startIfWanted(name));
+                later.schedule(() -> startUnlessListening(name), MAX_DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
+            } else if (listed.contains(name)) {
                 start(name);
                 security.listed(name);
                 lookAfter(name);
             } else {
                 // clients need none of them
-                afterwards(() -> startUnlisted(name));
+                afterwards(() -> startIfWanted(name));
             }
         }
         for (String name : before) {
@@ -223,6 +229,19 @@ public final class PluginStarter {
                 security.unlisted(name);
                 attempt(() -> plugins.stop(name));
             }
+        }
+    }
+
+    /** Whether a listed plug-in is the only reason to install all bundles before the listeners open, and clients do not need it. */
+    private boolean isDeferred(String name, Set<String> listed) {
+        return !listening.isDone()
+                && DefaultPlugins.LATER.contains(name)
+                && listed.stream().allMatch(each -> each.equals(name) || DefaultPlugins.FIRST.contains(each));
+    }
+
+    private void startUnlessListening(String name) {
+        if (!listening.isDone()) {
+            startIfWanted(name);
         }
     }
 
@@ -261,7 +280,7 @@ public final class PluginStarter {
                 later);
     }
 
-    private void startUnlisted(String name) {
+    private void startIfWanted(String name) {
         if (wanted.contains(name) && plugins.has(name)) {
             attempt(() -> plugins.start(name));
             lookAfter(name);
