@@ -67,6 +67,26 @@ class ServerIT {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "rmqtt-cluster-raft, -Xmx4g, Parallel",
+        "rmqtt-cluster-raft, -Xmx4200m, G1",
+        "rmqtt-cluster-raft, -XX:MaxRAM=8g -XX:MaxRAMPercentage=70, G1",
+        "rmqtt-cluster-raft, -Xmx8g -XX:+UseSerialGC, Serial",
+        "rmqtt-retainer, -Xmx8g, Parallel"
+    })
+    void aClusterNodeWithALargeHeapGetsShortPauses(String plugin, String options, String collector) throws Exception {
+        try (BrokerProcess version = withArchive()
+                .key("plugins.default_startups", "['" + plugin + "']")
+                .environment("RMQTT_MACHINE", "large")
+                .environment("RMQTT_JAVA_OPTS", "-Xlog:gc " + options)
+                .arguments("--version")
+                .launch()) {
+            assertThat(version.awaitLine(line -> line.contains("Using "))).endsWith(collector);
+            assertThat(version.awaitExit()).isZero();
+        }
+    }
+
     @Test
     @Tag("long")
     void theScriptStartsItWithAnAgent() throws Exception {
