@@ -186,6 +186,7 @@ public final class Tunnel implements AutoCloseable {
     public void close() {
         // before their sockets, or the broker would hold them until their idle timeout
         quicConnections.close().awaitUninterruptibly();
-        loop.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();
+        // the quiet period lets the QUIC codecs release their buffers
+        loop.shutdownGracefully(1, 5, TimeUnit.SECONDS).syncUninterruptibly();
     }
 }
