@@ -69,8 +69,8 @@ class ServerIT {
 
     @ParameterizedTest
     @CsvSource({
-        "rmqtt-cluster-raft, -Xmx4g, Parallel",
-        "rmqtt-cluster-raft, -Xmx4200m, G1",
+        "rmqtt-cluster-raft, -Xmx2g, Parallel",
+        "rmqtt-cluster-raft, -Xmx2100m, G1",
         "rmqtt-cluster-raft, -XX:MaxRAM=8g -XX:MaxRAMPercentage=70, G1",
         "rmqtt-cluster-raft, -Xmx8g -XX:+UseSerialGC, Serial",
         "rmqtt-retainer, -Xmx8g, Parallel"
