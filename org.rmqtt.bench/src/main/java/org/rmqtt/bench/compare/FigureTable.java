@@ -29,7 +29,7 @@ final class FigureTable {
         return (sorted.get((size - 1) / 2) + sorted.get(size / 2)) / 2;
     }
 
-    /** For each figure the first broker's median, in times of Mosquitto's; by workload and figure, with a tab between. */
+    /** The ratio of the first broker's median to Mosquitto's, keyed by tab-separated workload and metric. */
     Map<String, Double> ratios() {
         Map<String, Double> ratios = new LinkedHashMap<>();
         if (brokers.contains("mosquitto")) {
