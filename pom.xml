@@ -72,6 +72,10 @@
     <module>org.rmqtt.itest</module>
   </modules>
 
+  <dependencies>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.test.support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+  </dependencies>
+
   <profiles>
     <profile>
       <!-- target/bom.json, for run/release. Libraries that a bundle embeds have the scope provided. -->

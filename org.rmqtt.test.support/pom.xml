@@ -5,8 +5,9 @@
   <modelVersion>4.0.0</modelVersion>
   <parent>
     <groupId>org.rmqtt</groupId>
-    <artifactId>rmqtt</artifactId>
+    <artifactId>cnf</artifactId>
     <version>0.1.0-SNAPSHOT</version>
+    <relativePath>../cnf/pom.xml</relativePath>
   </parent>
   <artifactId>org.rmqtt.test.support</artifactId>
   <name>RMQTT test support</name>
@@ -14,5 +15,8 @@
 
   <dependencies>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 </project>
