@@ -37,11 +37,15 @@
     <!-- the launcher of 7.1.0 sets a security policy, which Java 24 and later refuse -->
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
+    <!-- .ci/run adds the group long, .ci/soak both -->
+    <rmqtt.excluded.groups>long,soak</rmqtt.excluded.groups>
+    <!-- parallel test JVMs in the modules whose tests wait for real servers -->
+    <rmqtt.forks>2</rmqtt.forks>
     <!-- detects hangs; a busy host can double the time of the end-to-end tests -->
     <test.timeout.seconds>4200</test.timeout.seconds>
     <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon;
          and what a test starts at once is to run at once, whatever the Java release and the number of processors -->
-    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
+    <argLine>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=128m -Djava.util.concurrent.ForkJoinPool.common.parallelism=16</argLine>
     <!-- -Djacoco.skip=false measures what the unit tests cover -->
     <jacoco.skip>true</jacoco.skip>
 
@@ -105,6 +109,7 @@
     <jnats.version>2.26.2</jnats.version>
     <tahu.version>1.0.7</tahu.version>
     <jspecify.version>1.0.0</jspecify.version>
+    <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
     <pulsar.version>4.2.4</pulsar.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <commons-codec.version>1.23.0</commons-codec.version>
@@ -168,6 +173,8 @@
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.condition</artifactId><version>${osgi.condition.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId><version>${osgi.cm.version}</version></dependency>
       <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.log</artifactId><version>${osgi.log.version}</version></dependency>
+      <!-- @Nullable for NullAway. Unlike JSpecify's it has class retention, so that a bundle needs no import for it. -->
+      <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId><version>${jetbrains-annotations.version}</version><scope>provided</scope></dependency>
       <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><version>${slf4j.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
       <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId><version>${logback.version}</version></dependency>
@@ -252,6 +259,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.timeout.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -260,6 +268,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
+            <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
             <trimStackTrace>false</trimStackTrace>
             <forkedProcessTimeoutInSeconds>${test.timeout.seconds}</forkedProcessTimeoutInSeconds>
           </configuration>
@@ -340,6 +349,17 @@
     </pluginManagement>
     <plugins>
       <plugin><groupId>com.diffplug.spotless</groupId><artifactId>spotless-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>lint-classpath</id>
+            <phase>pre-integration-test</phase>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration><outputFile>${project.build.directory}/classpath.txt</outputFile></configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 

@@ -31,24 +31,12 @@
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>
 
-  <properties>
-    <!-- groups of real Raft servers: verify runs them, test does not -->
-    <slow.tests>ClusterTest, DisasterTest, MembershipTest, PowerCutTest, RepairTest, SecurityTest, SnapshotTest, ThreadsTest, LogCheckTest, SnapshotCheckTest</slow.tests>
-  </properties>
-
   <build>
     <plugins>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><excludes><exclude>${slow.tests}</exclude></excludes></configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <includes><include>${slow.tests}</include></includes>
-          <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-        </configuration>
+        <configuration><forkCount>${rmqtt.forks}</forkCount></configuration>
       </plugin>
     </plugins>
   </build>

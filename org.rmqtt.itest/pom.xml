@@ -61,9 +61,10 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- .ci/run adds the group long, .ci/soak both -->
-          <excludedGroups>${rmqtt.excluded.groups}</excludedGroups>
-          <runOrder>alphabetical</runOrder>
+          <forkCount>${rmqtt.forks}</forkCount>
+          <!-- a fixed shuffle: in alphabetical order, all forks would start clusters at the same time -->
+          <runOrder>random</runOrder>
+          <runOrderRandomSeed>1</runOrderRandomSeed>
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>
@@ -82,7 +83,6 @@
   </build>
 
   <properties>
-    <rmqtt.excluded.groups>long,soak</rmqtt.excluded.groups>
     <!-- counts that .ci/soak raises -->
     <rmqtt.cycles>5</rmqtt.cycles>
     <rmqtt.seeds>20</rmqtt.seeds>

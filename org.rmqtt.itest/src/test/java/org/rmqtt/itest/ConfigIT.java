@@ -18,6 +18,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** Configuration of a running broker: edits of files, wrong edits, changes in the console that go back into the files. The tests share a broker. */
+@Tag("long")
 class ConfigIT {
     @TempDir
     static Path directory;

@@ -21,6 +21,7 @@ import org.rmqtt.itest.fixture.Console;
  * and {@code all/one} was published; the node was restarted; {@code in-log} has subscribed and {@code all/two} was retained; the
  * node was killed. The folders never change.
  */
+@Tag("long")
 class DataFolderIT {
     private static final long NEVER = 4_294_967_295L;
 
@@ -73,7 +74,6 @@ class DataFolderIT {
 
     /** Of commit ab822a8, which kept no messages. */
     @Test
-    @Tag("long")
     void oneOfLevel2Opens() throws Exception {
         open("level-2", "d68d2ab0-25c2-438f-9e40-9b8a9cfdf6c5", "hZbnrbkm1hUBwLogiceO");
         expect("in-snapshot", "all/new=3");

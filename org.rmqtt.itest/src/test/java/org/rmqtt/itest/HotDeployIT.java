@@ -24,12 +24,14 @@ import java.util.jar.Manifest;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** A plug-in jar that comes, changes and goes in a running broker while clients publish. */
+@Tag("long")
 class HotDeployIT {
     private static final Path TEMPLATE = BrokerProcess.bundle("org.rmqtt.plugin.template");
     private static final int CYCLES = Integer.getInteger("rmqtt.cycles", 5);

@@ -17,6 +17,7 @@ import java.security.KeyStore;
 import java.time.Duration;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -24,6 +25,7 @@ import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 
 /** TLS of the HTTP server: it comes and goes while the broker runs, and wrong files change nothing. */
+@Tag("long")
 class HttpTlsIT {
 
     @TempDir

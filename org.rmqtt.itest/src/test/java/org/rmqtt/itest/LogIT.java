@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -20,6 +21,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The log of a running broker: form, levels, and what happens to one client or topic on demand. The tests share a broker. */
+@Tag("long")
 class LogIT {
     @TempDir
     static Path directory;

@@ -14,8 +14,8 @@ import java.util.jar.JarFile;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +28,7 @@ import org.rmqtt.itest.fixture.Terminal.Step;
  * stands in for Maven Central, so that the test needs no network and does not depend on the user's Maven settings. A
  * generated project uses the same versions of Maven's plug-ins as this build.
  */
+@Tag("long")
 class PluginGuideIT {
     private static final String PAGE = "docs/plugins.md";
     private static final String VERSION = System.getProperty("rmqtt.version");
@@ -43,7 +44,6 @@ class PluginGuideIT {
     private final Map<String, String> ports = new HashMap<>();
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquitto")
     void theCommandsWorkWithTheDistributionBehindAMirrorOfEverything() throws Exception {
         Path archive = BrokerProcess.jar().resolveSibling("rmqtt-" + VERSION + ".tar.gz");
         Files.createSymbolicLink(directory.resolve(archive.getFileName()), archive);

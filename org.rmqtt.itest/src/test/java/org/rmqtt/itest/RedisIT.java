@@ -13,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -23,7 +22,6 @@ import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.session.storage.redis.RedisServer;
 
 /** What a node keeps in Redis is there again after a kill and after an orderly end, of the node and of Redis. */
-@EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
 @Tag("long")
 class RedisIT extends RestartIT {
     private static final int MESSAGES = 2000;

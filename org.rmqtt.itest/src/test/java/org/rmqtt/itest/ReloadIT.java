@@ -8,6 +8,7 @@ import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -21,6 +22,7 @@ import org.rmqtt.test.support.Await;
 
 /** What service managers do to a broker: SIGHUP, and a start before the previous process has ended. */
 @EnabledOnOs(OS.LINUX)
+@Tag("long")
 class ReloadIT {
     @TempDir
     Path directory;

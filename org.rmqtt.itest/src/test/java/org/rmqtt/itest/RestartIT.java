@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -22,6 +23,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Tools;
 
 /** What a single node had for its clients is there again after a kill and after an orderly end. */
+@Tag("long")
 class RestartIT {
     private static final long PATIENCE_SECONDS = 30;
 
@@ -72,9 +74,7 @@ class RestartIT {
                 .send()
                 .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
         client.disconnect().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        if (Tools.hasMosquitto()) {
-            mosquitto("mosquitto_sub", port, "-i", "mosquitto", "-c", "-q", "2", "-E");
-        }
+        mosquitto("mosquitto_sub", port, "-i", "mosquitto", "-c", "-q", "2", "-E");
     }
 
     private Mqtt5AsyncClient connect(int port, boolean present) throws Exception {
@@ -132,9 +132,7 @@ class RestartIT {
             publisher.publish("$delayed/1/all/late", end, 2);
             publisher.publish("$delayed/3600/all/much/later", end, 1);
         }
-        if (Tools.hasMosquitto()) {
-            mosquitto("mosquitto_pub", port, "-q", "2", "-m", end);
-        }
+        mosquitto("mosquitto_pub", port, "-q", "2", "-m", end);
     }
 
     private void find(int port, String end) throws Exception {
@@ -160,9 +158,7 @@ class RestartIT {
                         "all/new=" + end + " retained",
                         "shared=" + end);
         client.disconnect().get(PATIENCE_SECONDS, TimeUnit.SECONDS);
-        if (Tools.hasMosquitto()) {
-            assertThat(mosquitto("mosquitto_sub", port, "-i", "mosquitto", "-c", "-q", "2", "-C", "1"))
-                    .isEqualTo(end);
-        }
+        assertThat(mosquitto("mosquitto_sub", port, "-i", "mosquitto", "-c", "-q", "2", "-C", "1"))
+                .isEqualTo(end);
     }
 }

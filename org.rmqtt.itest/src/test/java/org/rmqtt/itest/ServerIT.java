@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -14,9 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The program as its users meet it: start, command line, wrong configuration, end. */
+@Tag("long")
 class ServerIT {
     @TempDir
     Path directory;
@@ -88,7 +89,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("long")
     void theScriptStartsItWithAnAgent() throws Exception {
         try (BrokerProcess broker = withArchive()
                 .environment(
@@ -99,7 +99,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("long")
     void theScriptKeepsTheClassesOfABrokerForTheNextStart() throws Exception {
         Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
         try (BrokerProcess refused =
@@ -131,7 +130,6 @@ class ServerIT {
 
     @ParameterizedTest
     @CsvSource({"rmqtt-retainer,true", "rmqtt-cluster-raft,false"})
-    @Tag("long")
     void aNodeOfAClusterDoesNotStayAwayToWriteItsClasses(String plugin, boolean writes) throws Exception {
         Path old = Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
         try (BrokerProcess refused = withArchive()
@@ -179,7 +177,6 @@ class ServerIT {
     }
 
     @Test
-    @Tag("long")
     void aDataFolderHasOneNodeAfterTheOther() throws Exception {
         try (BrokerProcess first = BrokerProcess.in(directory).start();
                 // with the same addresses, since the first one reads the file too
@@ -264,10 +261,7 @@ class ServerIT {
     }
 
     private int run(String... arguments) throws IOException, InterruptedException {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                BrokerProcess.jar().toString()));
+        List<String> command = Jvm.rmqttd();
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command)
                 .directory(directory.toFile())

@@ -10,18 +10,20 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Peer;
 
 /** {@code rmqttd shell} as an operator uses it: a process of its own that talks to a broker that runs. */
+@Tag("long")
 class ShellIT {
     @TempDir
     static Path directory;
@@ -41,13 +43,7 @@ class ShellIT {
     private record Answer(int code, String text) {}
 
     private static Answer shell(Path data, String input, String... command) throws Exception {
-        List<String> line = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                BrokerProcess.jar().toString(),
-                "shell",
-                "--data-dir",
-                data.toString()));
+        List<String> line = Jvm.rmqttd("shell", "--data-dir", data.toString());
         line.addAll(List.of(command));
         Process process = new ProcessBuilder(line)
                 .directory(directory.toFile())

@@ -16,9 +16,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
 
 /** What a node keeps goes from process to process and from folder to folder. */
+@Tag("long")
 class StoreIT {
     private static final long NEVER = 4_294_967_295L;
 
@@ -60,11 +62,7 @@ class StoreIT {
     }
 
     private String store(String... arguments) throws Exception {
-        List<String> command = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                BrokerProcess.jar().toString(),
-                "store"));
+        List<String> command = Jvm.rmqttd("store");
         command.addAll(List.of(arguments));
         return Tools.run(directory, command.toArray(String[]::new));
     }
@@ -84,7 +82,6 @@ class StoreIT {
     }
 
     @Test
-    @Tag("long")
     void aBackUpOfARunningNodeGoesOnElsewhere() throws Exception {
         Path copy = directory.resolve("copy");
         Path lines = directory.resolve("lines");

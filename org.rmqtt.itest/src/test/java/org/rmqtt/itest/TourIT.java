@@ -12,18 +12,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Terminal;
 import org.rmqtt.itest.fixture.Terminal.Step;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 /**
  * Runs the {@code console} blocks of the README and of docs/tour.md in a copy of the source tree, with free ports on
  * loopback, and compares what they print.
  */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquitto")
+@Tag("long")
+@HeavyLoad
 class TourIT {
     private static final Pattern SERVER = Pattern.compile("run/cluster|run/rmqttd( --.*)?");
 

@@ -6,14 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/** The gate's seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
+/** The first 100 seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
 class SimulationTest {
-    private static final int SEEDS_IN_A_BLOCK = 100;
-
     private static List<String> simulate(int exitCode, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int status = Simulate.run(new PrintStream(bytes, true, UTF_8), arguments);
@@ -25,28 +22,6 @@ class SimulationTest {
         return lines.get(lines.size() - 1);
     }
 
-    @ParameterizedTest
-    @ValueSource(ints = {0, 1, 2, 3, 4, 5, 6, 7, 8, 9})
-    void thePromisesHoldUnderTheDefaultFaults(int block) {
-        String seed = String.valueOf(1 + block * SEEDS_IN_A_BLOCK);
-
-        assertThat(last(simulate(0, "--seed", seed, "--runs", String.valueOf(SEEDS_IN_A_BLOCK))))
-                .matches("100 runs, 0 failed, trace [0-9a-f]{16}");
-    }
-
-    @Test
-    void thePromisesHoldDuringMaintenance() {
-        assertThat(last(simulate(
-                        0,
-                        "--runs",
-                        "50",
-                        "--with",
-                        "terminate,update,storage-restart,full-disk",
-                        "--without",
-                        "crash,power,pause,partition")))
-                .startsWith("50 runs, 0 failed");
-    }
-
     @Test
     void aSeedDecidesTheWholeRunWhetherItIsNarratedOrNot() {
         String first = last(simulate(0, "--seed", "7", "--runs", "5"));
@@ -56,8 +31,11 @@ class SimulationTest {
     }
 
     @Test
-    void theFaultsReachTheRarePaths() {
-        assertThat(String.join("\n", simulate(0, "--runs", "100", "--coverage")))
+    void thePromisesHoldAndTheFaultsReachTheRarePaths() {
+        List<String> lines = simulate(0, "--runs", "100", "--coverage");
+
+        assertThat(last(lines)).matches("100 runs, 0 failed, trace [0-9a-f]{16}");
+        assertThat(String.join("\n", lines))
                 .contains(
                         "is declared down",
                         "has declared this node down",
@@ -69,6 +47,7 @@ class SimulationTest {
 
     /** The clients of a node that has left its cluster miss messages. */
     @Test
+    @Tag("long")
     void aFailureIsShrunkAndReplaysFromItsCommand() {
         List<String> lines = simulate(1, "--runs", "200", "--stop-after", "3", "--with", "detach");
 

@@ -13,6 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.test.support.Ports;
 
 /** A name service that does not answer for some nodes. */
 class NameLookupsTest {

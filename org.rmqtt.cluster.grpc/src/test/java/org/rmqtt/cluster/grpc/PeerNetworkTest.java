@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
+import org.rmqtt.test.support.Ports;
 
 class PeerNetworkTest {
     private final Map<Long, String> addresses =

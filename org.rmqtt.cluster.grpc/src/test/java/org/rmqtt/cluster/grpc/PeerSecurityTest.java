@@ -25,6 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.cluster.NotListedException;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
+import org.rmqtt.test.support.Ports;
 import org.slf4j.LoggerFactory;
 
 class PeerSecurityTest {

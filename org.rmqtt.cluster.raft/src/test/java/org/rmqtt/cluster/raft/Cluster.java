@@ -7,6 +7,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import org.rmqtt.test.support.Ports;
 
 /** Some members with their ports and disks. */
 final class Cluster implements AutoCloseable {

@@ -14,11 +14,13 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.tls.SecretTls;
 
 /** Real Raft servers that find each other through seeds, with TLS from the secret. */
+@Tag("long")
 class DiscoveryTest {
     @TempDir
     Path directory;

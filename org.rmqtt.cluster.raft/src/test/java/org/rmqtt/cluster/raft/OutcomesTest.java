@@ -8,12 +8,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.CommandLog.Failure;
 
 /** What the log says of a command is true, also when the leader's server closes while commands are appended. */
+@Tag("long")
 class OutcomesTest {
     private static final int REBUILDS = 4;
 

@@ -11,11 +11,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.CommandLog.Failure;
+import org.rmqtt.test.support.Ports;
 
+@Tag("long")
 class RepairTest {
     @TempDir
     Path folder;

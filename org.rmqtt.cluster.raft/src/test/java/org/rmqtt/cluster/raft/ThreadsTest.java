@@ -6,10 +6,12 @@ import static org.rmqtt.test.support.Await.until;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What stands still on one thread of a node holds up nothing else. */
+@Tag("long")
 class ThreadsTest {
     @TempDir
     Path folder;

@@ -9,14 +9,12 @@ import static org.rmqtt.itest.access.Logins.connect;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Peer;
 
 /** The dashboard's pages for users, rules and bans, in a real browser. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
 @Tag("long")
 class AccessPagesIT {
     @TempDir

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -19,7 +19,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
 
 /** Mosquitto's {@code acl_file}, beside mosquitto itself. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquittoBroker")
+@Tag("long")
 class AclFileIT {
     private static final String RULES =
             """

@@ -9,32 +9,29 @@ import static org.rmqtt.itest.access.Logins.json;
 
 import com.google.gson.JsonArray;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** {@code rmqtt-acl}, and what a change of rules does to who is connected. */
 class AclIT {
-    @TempDir
-    static Path directory;
 
     private static BrokerProcess broker;
     private static Api api;
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("log.trace_clients", "['traced']")
                 .key("listener.tcp.external.session_takeover", "'any'")
                 .plugin("rmqtt-http-api", "")
-                .start();
+                .borrow();
         api = new Api(broker);
     }
 

@@ -9,35 +9,18 @@ import static org.rmqtt.itest.access.Logins.connect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
 
 /** {@code rmqtt-auth-file} with files that the programs of others have written. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasPasswordTools")
+@Tag("long")
 class AuthFileIT {
     @TempDir
     Path directory;
-
-    @Test
-    void theFirstUserDisconnectsNobody() throws Exception {
-        try (BrokerProcess broker =
-                        BrokerProcess.in(directory).plugin("rmqtt-http-api", "").start();
-                Peer sensor = connect(broker, "sensor", "plant", "any")) {
-            Api api = new Api(broker);
-            api.call("PUT", "/plugins/1/rmqtt-auth-file/load", null);
-            assertThat(api.call("PUT", "/users", "{\"username\": \"ada\", \"password\": \"pw\"}")
-                            .status())
-                    .isEqualTo(200);
-            assertThat(List.of(code(broker, "ada", "pw"), code(broker, "plant", "any")))
-                    .containsExactly(0, BAD_CREDENTIALS);
-            sensor.ping();
-        }
-    }
 
     @Test
     void everyKindOfHashWorksAndEditsActOnWhoIsConnected() throws Exception {

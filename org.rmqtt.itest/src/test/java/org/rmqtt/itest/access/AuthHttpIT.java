@@ -13,7 +13,6 @@ import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.Gson;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,31 +22,28 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** {@code rmqtt-auth-http} against a service that is written in Python. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasPyJwt")
+@Tag("long")
 class AuthHttpIT {
-
-    @TempDir
-    static Path directory;
 
     private static BrokerProcess broker;
     private IdentityServer server;
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("listener.tcp.external.allow_anonymous", "false")
                 .plugin("rmqtt-auth-http", "")
-                .start();
+                .borrow();
     }
 
     @AfterAll

@@ -21,21 +21,18 @@ import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
 /** {@code rmqtt-auth-jwt} with tokens of PyJWT. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasPyJwt")
+@Tag("long")
 class AuthJwtIT {
     private static final String PLUGIN = "rmqtt-auth-jwt";
     private static final int HOUR = 3600;
-
-    @TempDir
-    static Path directory;
 
     private static BrokerProcess broker;
     private static IdentityServer server;
@@ -43,7 +40,7 @@ class AuthJwtIT {
     @BeforeAll
     static void start() throws Exception {
         server = new IdentityServer();
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("log.trace_clients", "['probe']")
                 .key("log.level", "'debug'")
                 .plugin(PLUGIN, "")
@@ -51,7 +48,7 @@ class AuthJwtIT {
                 .plugin(
                         "rmqtt-acl",
                         "rules = [['allow', {user = 'ada', password = 'a.b.c'}], ['allow', {user = 'admin'}], ['deny', 'all', 'pubsub', ['closed']], ['allow', 'all']]")
-                .start();
+                .borrow();
         assertThat(code(broker, null, null)).as("without a key").isEqualTo(UNAVAILABLE);
         assertThat(new Api(broker).get("/health/check").text())
                 .contains("rmqtt-auth-jwt refuses clients", "no verification key is configured");

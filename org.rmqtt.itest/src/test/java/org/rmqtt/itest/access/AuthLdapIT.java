@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
@@ -23,7 +23,7 @@ import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
 
 /** {@code rmqtt-auth-ldap} with OpenLDAP. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasSlapd")
+@Tag("long")
 class AuthLdapIT {
     private static final String PLUGIN = "rmqtt-auth-ldap";
     private static final String SERVER =

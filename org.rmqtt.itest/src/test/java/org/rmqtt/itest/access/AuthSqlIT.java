@@ -16,8 +16,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
@@ -25,7 +25,7 @@ import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
 
 /** {@code rmqtt-auth-sql} with real databases. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasDatabases")
+@Tag("long")
 class AuthSqlIT {
     private static final String PLUGIN = "rmqtt-auth-sql";
     private static final String SCHEMA =

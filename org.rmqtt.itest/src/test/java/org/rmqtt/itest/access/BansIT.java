@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
-import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
 
-/** Bans by hand and by rule, on one node and on three. */
+/** Bans by hand and by rule, on one node. {@link SharedConfigIT} tests them in a cluster. */
+@Tag("long")
 class BansIT {
     @TempDir
     Path directory;
 
-    private static void ban(Api api, String kind, String value, String duration) throws Exception {
+    static void ban(Api api, String kind, String value, String duration) throws Exception {
         Api.Answer answer = api.post(
                 "/bans", json("{'kind': '%s', 'value': '%s', 'duration': '%s'}".formatted(kind, value, duration)));
         assertThat(answer.status()).as(answer.text()).isEqualTo(200);
@@ -64,43 +64,6 @@ class BansIT {
             broker.secure("rmqtt-ban", "connects = '3,1h'");
             until("the address is banned", () -> code(broker.port(), Peer.of(5, "")) == BANNED);
             assertThat(new Api(broker).get("/bans").text()).contains("flapping = 3,1h", "connects = 3,1h");
-        }
-    }
-
-    @Test
-    @Tag("long")
-    void allNodesHaveThemAlsoOneThatWasAway() throws Exception {
-        try (ClusterNodes nodes = new ClusterNodes(directory, 3)
-                .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-auth-file']")
-                .startAll()) {
-            Api api = new Api(nodes.node(1));
-            assertThat(api.call("PUT", "/users", json("{'username': 'eve', 'password': 'pw'}"))
-                            .text())
-                    .doesNotContain("error");
-            try (Peer eve = connect(nodes.node(3), "e", "eve", "pw")) {
-                api.await("/clients/e", answer -> answer.status() == 200);
-                assertThat(api.post("/acl/check", json("{'clientid': 'e', 'action': 'publish', 'topic': 't'}"))
-                                .text())
-                        .contains(json("'session':true,'node_id':3"));
-                ban(api, "username", "eve", "forever");
-                assertThat(eve.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
-            }
-            nodes.kill(3);
-            assertThat(new Api(nodes.node(2))
-                            .call("DELETE", "/bans?kind=username&value=eve", null)
-                            .status())
-                    .isEqualTo(200);
-            ban(api, "clientid", "later", "1h");
-            nodes.launch(3);
-            nodes.awaitUp(3);
-            for (int node : List.of(3, 2, 1)) {
-                new Api(nodes.node(node))
-                        .await(
-                                "/bans",
-                                answer -> answer.text().contains("later")
-                                        && !answer.text().contains("eve"));
-                assertThat(code(nodes.port(node), Peer.of(5, "later"))).isEqualTo(BANNED);
-            }
         }
     }
 }

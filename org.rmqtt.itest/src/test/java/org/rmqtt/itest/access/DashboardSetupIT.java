@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,7 +21,6 @@ import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Adding bridges, rules and users in the dashboard, and its translation of server messages, in a real browser. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
 @Tag("long")
 class DashboardSetupIT {
     private static final Gson GSON = new Gson();

@@ -23,17 +23,20 @@ import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Mistakes and failures do not open the broker. */
+@Tag("long")
 class FailClosedIT {
     private static final String ACL = "rmqtt-acl";
     private static final String RULES = "rules = [['deny', 'all', 'pubsub', ['valve/#']], ['allow', 'all']]";
@@ -103,10 +106,11 @@ class FailClosedIT {
 
     @Test
     void aMessageForOneClientIsAuthorisedByTheTopicThatItSees() throws Exception {
-        try (BrokerProcess broker = guarded()
+        try (BrokerProcess broker = BrokerPool.broker()
+                .plugin(ACL, "disconnect_if_pub_rejected = false\n" + RULES)
                 .key("listener.tcp.external.delayed_publish", "true")
                 .plugin("rmqtt-p2p-messaging", "")
-                .start()) {
+                .borrow()) {
             assertThat(publish(broker, "p2p/pump/valve/1")).isEqualTo(NOT_AUTHORIZED);
             assertThat(publish(broker, "$delayed/1/p2p/pump/valve/1")).isEqualTo(NOT_AUTHORIZED);
             assertThat(publish(broker, "p2p/pump/lamp")).isEqualTo(NOBODY_SUBSCRIBES);

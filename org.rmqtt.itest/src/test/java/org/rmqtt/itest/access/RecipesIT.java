@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
@@ -79,7 +78,6 @@ class RecipesIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquitto")
     void aPlant() throws Exception {
         Certificates.AUTHORITY.files(directory);
         int port = BrokerProcess.freePort();
@@ -99,7 +97,6 @@ class RecipesIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPyJwt")
     void anIdentityProvider() throws Exception {
         try (IdentityServer server = new IdentityServer();
                 BrokerProcess broker =
@@ -112,7 +109,6 @@ class RecipesIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPyJwt")
     void aService() throws Exception {
         String[] files = Certificates.AUTHORITY.files(directory).stream()
                 .map(quoted -> quoted.replace("\"", ""))
@@ -134,7 +130,6 @@ class RecipesIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPyJwt")
     void tenants() throws Exception {
         try (IdentityServer server = new IdentityServer();
                 BrokerProcess broker = cook("Tenants", "https://login.example.com", server.url());

@@ -7,12 +7,14 @@ import static org.rmqtt.itest.access.Logins.code;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
 /** A client that uses the client id of another user. */
+@Tag("long")
 class SessionOwnerIT {
     @TempDir
     Path directory;

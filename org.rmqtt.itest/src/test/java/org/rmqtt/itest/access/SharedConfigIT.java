@@ -1,9 +1,12 @@
 package org.rmqtt.itest.access;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.access.Logins.ADMINISTRATIVE_ACTION;
 import static org.rmqtt.itest.access.Logins.BAD_CREDENTIALS;
+import static org.rmqtt.itest.access.Logins.BANNED;
 import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
 import static org.rmqtt.itest.access.Logins.code;
+import static org.rmqtt.itest.access.Logins.connect;
 import static org.rmqtt.itest.access.Logins.json;
 import static org.rmqtt.test.support.Await.until;
 
@@ -11,11 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -26,17 +32,18 @@ import org.rmqtt.itest.fixture.Peer;
 
 /** One configuration for the nodes of a Raft cluster. A node that is launched again has its original {@code rmqtt.toml}. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class SharedConfigIT {
     private static final String BRIDGE = "/bridges/rmqtt-bridge-egress-mqtt/far";
     private static final String SYS = "rmqtt-sys-topic";
 
     @TempDir
-    Path directory;
+    static Path directory;
 
-    private ClusterNodes nodes;
+    private static ClusterNodes nodes;
 
-    @BeforeEach
-    void start() throws IOException {
+    @BeforeAll
+    static void start() throws IOException {
         nodes = new ClusterNodes(directory, 3)
                 .withoutFailureDetection()
                 .brokerKey("listener.tcp.external.session_takeover", "'refuse'")
@@ -52,12 +59,21 @@ class SharedConfigIT {
         nodes.startAll();
     }
 
-    @AfterEach
-    void stop() {
+    @AfterAll
+    static void stop() {
         nodes.close();
     }
 
-    private Path file(int node, String plugin) {
+    @BeforeEach
+    void reset() throws Exception {
+        change(api(1), "PUT", "/plugins/all/" + SYS + "/unload", null);
+        change(api(1), "PUT", "/plugins/all/rmqtt-acl/load", null);
+        assertThat(api(1).call("PUT", "/acl", "{\"rules\": [\"['allow', 'all']\"]}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static Path file(int node, String plugin) {
         return directory.resolve("node" + node + "/config/plugins/" + plugin + ".toml");
     }
 
@@ -83,7 +99,9 @@ class SharedConfigIT {
         return answer.object().get("now").toString();
     }
 
+    /** Runs last, because it sets a token and leaves a node down. */
     @Test
+    @Order(Integer.MAX_VALUE)
     void aNodeThatWasDownHasAllChangesBeforeItAcceptsAClient() throws Exception {
         Api api = api(1);
         change(api, "PUT", "/users", "{'username': 'bob', 'password': 'pw'}");
@@ -182,7 +200,6 @@ class SharedConfigIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
     void theDashboardChangesAllNodesAndRollsBack() throws Exception {
         try (Browser browser = new Browser(
                 BrokerProcess.root().resolve("org.rmqtt.itest/target/pictures"), directory.resolve("driver.log"))) {
@@ -211,6 +228,42 @@ class SharedConfigIT {
             assertThat(code(nodes.port(2), Peer.of(5, "device").credentials("bob", "pw")))
                     .isEqualTo(NOT_AUTHORIZED);
             ada.ping();
+        }
+        for (String user : List.of("ada", "bob")) {
+            change(api(1), "DELETE", "/users?username=" + user, null);
+        }
+    }
+
+    @Test
+    void bansReachANodeThatWasDown() throws Exception {
+
+        Api api = new Api(nodes.node(1));
+        assertThat(api.call("PUT", "/users", json("{'username': 'eve', 'password': 'pw'}"))
+                        .text())
+                .doesNotContain("error");
+        try (Peer eve = connect(nodes.node(3), "e", "eve", "pw")) {
+            api.await("/clients/e", answer -> answer.status() == 200);
+            assertThat(api.post("/acl/check", json("{'clientid': 'e', 'action': 'publish', 'topic': 't'}"))
+                            .text())
+                    .contains(json("'session':true,'node_id':3"));
+            BansIT.ban(api, "username", "eve", "forever");
+            assertThat(eve.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
+        }
+        nodes.kill(3);
+        assertThat(new Api(nodes.node(2))
+                        .call("DELETE", "/bans?kind=username&value=eve", null)
+                        .status())
+                .isEqualTo(200);
+        BansIT.ban(api, "clientid", "later", "1h");
+        nodes.launch(3);
+        nodes.awaitUp(3);
+        for (int node : List.of(3, 2, 1)) {
+            new Api(nodes.node(node))
+                    .await(
+                            "/bans",
+                            answer -> answer.text().contains("later")
+                                    && !answer.text().contains("eve"));
+            assertThat(code(nodes.port(node), Peer.of(5, "later"))).isEqualTo(BANNED);
         }
     }
 }

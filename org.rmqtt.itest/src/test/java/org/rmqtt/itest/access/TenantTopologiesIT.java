@@ -10,8 +10,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import javax.net.ssl.SSLContext;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.ClusterNodes;
@@ -19,6 +21,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** Tenants stay apart in a cluster, across bridges and on a TLS listener. The first message that a client receives shows a leak. */
+@Tag("long")
 class TenantTopologiesIT {
     private static final String TENANTS = "rmqtt-tenants";
     private static final String BY_USER_NAME = "username_separator = '@'";
@@ -82,7 +85,7 @@ class TenantTopologiesIT {
 
     @Test
     void aBridgeCarriesOnlyTheTenantThatItNames() throws Exception {
-        try (BrokerProcess far = BrokerProcess.in(directory.resolve("far")).start();
+        try (BrokerProcess far = BrokerPool.broker().borrow();
                 Peer remote = Peer.of(5, "remote").connect(far.port())) {
             remote.subscribe("out/#", 1);
             remote.retain("in", 1, "for acme");
@@ -132,7 +135,7 @@ class TenantTopologiesIT {
         List<String> files = Certificates.AUTHORITY.files(directory);
         int port = BrokerProcess.freePort();
         String listener = "listener.tls.devices.";
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .key(listener + "addr", "'127.0.0.1:" + port + "'")
                         .key(listener + "allow_anonymous", "true")
                         .key(listener + "cross_certificate", "true")
@@ -141,7 +144,7 @@ class TenantTopologiesIT {
                         .key(listener + "client_ca_certs", files.get(2))
                         .plugin(TENANTS, BY_USER_NAME + "\ncertificate_field = 'O'")
                         .plugin("rmqtt-acl", RULES)
-                        .start();
+                        .borrow();
                 Peer own = of("acme", "c").connect(broker.port());
                 Peer device = Peer.of(5, "device").dial(socket(port, "CN=device,O=acme"));
                 Peer neighbour = Peer.of(5, "c").dial(socket(port, "CN=O\\=acme,O=globex"));
@@ -172,11 +175,11 @@ class TenantTopologiesIT {
     void sparkplugCertificatesStayInTheTenant() throws Exception {
         String birth = "spBv1.0/plant/NBIRTH/edge";
         String certificate = "$sparkplug/certificates/" + birth;
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .plugin(TENANTS, BY_USER_NAME)
                         .plugin("rmqtt-acl", RULES)
                         .plugin("rmqtt-sparkplug", "")
-                        .start();
+                        .borrow();
                 Peer own = of("acme", "c").connect(broker.port());
                 Peer neighbour = of("globex", "c").connect(broker.port())) {
             own.subscribe(certificate, 1);

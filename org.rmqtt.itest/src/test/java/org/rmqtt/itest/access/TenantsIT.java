@@ -23,6 +23,7 @@ import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -35,6 +36,7 @@ import org.rmqtt.itest.fixture.Props;
  * Tries each feature that names a topic or a client id for leaks between tenants. The broker has one loop, so whatever a PUBLISH
  * causes has been sent when its publisher has the acknowledgement.
  */
+@Tag("long")
 class TenantsIT {
     private static final String PLUGIN = "rmqtt-tenants";
     private static final String SECRET = "tenants";

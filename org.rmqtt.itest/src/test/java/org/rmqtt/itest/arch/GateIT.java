@@ -13,14 +13,17 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
 
 /** Rules for the tests themselves, so that {@code .ci/run} is repeatable and covers what the docs say it covers. */
 class GateIT {
@@ -78,5 +81,31 @@ class GateIT {
         return element.tryGetAnnotationOfType(Tag.class)
                 .filter(tag -> tag.value().equals("soak"))
                 .isPresent();
+    }
+
+    /** So that {@code ./mvnw verify} needs only a JDK, and its result does not depend on what else is installed. */
+    @Test
+    void onlyTaggedTestsRunOtherPrograms() {
+        List<String> startOnlyJava = List.of("EmbeddedIT", "FolderLockTest", "LoadLockTest");
+        Set<String> starters = tests.stream()
+                .filter(type -> !List.of("BrokerProcess", "ClusterNodes").contains(type.getSimpleName()))
+                .filter(type -> uses(type, Set.of(ProcessBuilder.class.getName(), Tools.class.getName())))
+                .map(JavaClass::getName)
+                .collect(Collectors.toSet());
+
+        assertThat(tests.stream()
+                        .filter(type -> type.getName().matches("[^$]*(IT|Test)") && !type.isAnnotatedWith(Tag.class))
+                        .filter(type -> starters.contains(type.getName())
+                                || uses(type, starters)
+                                || type.getMethodCallsFromSelf().stream().anyMatch(call -> call.getTarget()
+                                        .getFullName()
+                                        .matches(".*\\.fixture\\..*\\.(signal|script|by|smallDisk)\\(.*")))
+                        .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrderElementsOf(startOnlyJava);
+    }
+
+    private static boolean uses(JavaClass type, Set<String> classNames) {
+        return type.getAccessesFromSelf().stream()
+                .anyMatch(access -> classNames.contains(access.getTargetOwner().getName()));
     }
 }

@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.Location;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,11 +69,21 @@ class KeysIT {
                     .filter(folder -> !folder.toString().contains("plugin.template"))
                     .toArray(Path[]::new);
             return new ClassFileImporter()
-                    .importPaths(classes).stream()
+                    .withImportOption(KeysIT::mentionsMetatype).importPaths(classes).stream()
                             .filter(type -> type.isAnnotatedWith(METATYPE + "Designate"))
                             .collect(toMap(KeysIT::pid, KeysIT::settings, (a, b) -> a, TreeMap::new));
         } catch (IOException e) {
             throw new IllegalStateException(e);
+        }
+    }
+
+    /** Much faster than importing the class. */
+    private static boolean mentionsMetatype(Location classFile) {
+        try {
+            return Files.readString(Path.of(classFile.asURI()), StandardCharsets.ISO_8859_1)
+                    .contains(METATYPE.replace('.', '/'));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -14,9 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 /** Three nodes with the same bridges are one broker to the other side. */
 @Tag("long")
+@HeavyLoad
 class BridgedClusterIT {
 
     @TempDir

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +24,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Console;
 
 /** What all bridges share, between two brokers: loops, the queue, and what operators see and do. */
+@Tag("long")
 class BridgesIT {
     private static final String OUT = "egress-mqtt";
     private static final String IN = "ingress-mqtt";
@@ -274,8 +274,6 @@ class BridgesIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
-    @Tag("long")
     void anOperatorPausesDropsTestsAndResumesInTheDashboard() throws Exception {
         near.set(
                 OUT,

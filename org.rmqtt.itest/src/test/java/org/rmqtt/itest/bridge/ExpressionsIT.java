@@ -12,13 +12,15 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Tools;
 
 /** Expressions in {@code rmqtt-republish}, in the MQTT bridges, in {@code rmqttd check} and in the dashboard. */
+@Tag("long")
 class ExpressionsIT {
     @TempDir
     static Path directory;
@@ -61,7 +63,7 @@ class ExpressionsIT {
 
     @Test
     void mqttBridgesApplyExpressionsInBothDirections() throws Exception {
-        try (Bridged far = new Bridged(directory.resolve("far")).start();
+        try (BrokerProcess far = BrokerPool.broker().borrow();
                 Probe there = new Probe("there", far.port(), "out");
                 Probe here = new Probe("here", broker.port(), "local")) {
             String server = "server = '127.0.0.1:" + far.port() + "'";
@@ -75,7 +77,7 @@ class ExpressionsIT {
                     bridge("m", server)
                             + entry(
                                     "remote.topic = 'in'; local.topic = 'local'; remote.when = 'payload > 1'; local.payload = 'topic + text'"));
-            far.api.await("/subscriptions", answer -> answer.text().contains("\"in\""));
+            new Api(far).await("/subscriptions", answer -> answer.text().contains("\"in\""));
             Stream.of("1", "bad", "2").forEach(payload -> {
                 here.publish("out", payload);
                 there.publish("in", payload);
@@ -103,8 +105,6 @@ class ExpressionsIT {
     }
 
     @Test
-    @Tag("long")
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
     void theBridgeFormShowsTheRowOrTheReason() throws Exception {
         String preview = "//button[.='Preview']";
         try (Browser browser = new Browser(

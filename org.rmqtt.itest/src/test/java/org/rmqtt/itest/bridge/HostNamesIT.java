@@ -9,8 +9,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
@@ -20,8 +20,8 @@ import org.rmqtt.itest.fixture.HookServer;
 import org.rmqtt.test.support.Await;
 
 /** Host names that resolvers accept and {@code java.net.URI} or the JDK's TLS does not, in every client of the broker. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasNats")
 @SuppressWarnings("try") // the servers only have to run
+@Tag("long")
 class HostNamesIT {
     /** The JDK's own TLS server rejects such names too. */
     private static final String HTTPS =

@@ -13,11 +13,12 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The bridges to InfluxDB and to other HTTP servers. */
+@Tag("long")
 class HttpBridgesIT {
     private static final String INFLUX = "egress-influxdb";
     private static final String HTTP = "egress-http";
@@ -26,7 +27,6 @@ class HttpBridgesIT {
     Path directory;
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasInfluxDb")
     void pointsAreEscapedAndSurviveCrashes() throws Exception {
         try (InfluxServer db = new InfluxServer(directory.resolve("db"));
                 Bridged broker = new Bridged(directory, INFLUX).start()) {

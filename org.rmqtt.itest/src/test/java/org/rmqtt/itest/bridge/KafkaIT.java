@@ -28,14 +28,14 @@ import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Await;
+import org.rmqtt.test.support.load.HeavyLoad;
 
-@EnabledIf("isThere")
 @Tag("long")
+@HeavyLoad
 class KafkaIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();
@@ -44,10 +44,6 @@ class KafkaIT extends Outages {
 
     KafkaIT() throws IOException, GeneralSecurityException {
         super("kafka", true);
-    }
-
-    static boolean isThere() {
-        return Tools.hasServer("kafka");
     }
 
     @Override

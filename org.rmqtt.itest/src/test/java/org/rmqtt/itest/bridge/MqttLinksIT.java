@@ -20,6 +20,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.test.support.Await;
 
 /** MQTT bridges between two brokers: transports, loops, retained messages and subscriptions. */
+@Tag("long")
 class MqttLinksIT {
     private static final String OUT = "egress-mqtt";
     private static final String IN = "ingress-mqtt";

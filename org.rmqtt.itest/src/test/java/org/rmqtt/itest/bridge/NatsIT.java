@@ -24,13 +24,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Peer;
 
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasNats")
 @SuppressWarnings("try") // a connection of NATS may be interrupted while it closes
 @Tag("long")
 class NatsIT extends Outages {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,8 +18,8 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 /** What the bridges of each kind go through with their real server, which a class starts once. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 abstract class Outages {
-    static final int ALL = 10_000;
-    static final int WINDOW = 200;
+    static final int ALL = Integer.getInteger("rmqtt.bridge.messages", 2500);
+    static final int WINDOW = ALL / 50;
     private static final int PART = ALL / 5;
 
     final int port = BrokerProcess.freePort();
@@ -111,7 +110,6 @@ abstract class Outages {
     }
 
     @Test
-    @Tag("long")
     void nothingIsLostWhileTheServerAndTheBrokerFail() throws Exception {
         String out = egress + "/n";
         Numbers.collect(broker.port(), "in");

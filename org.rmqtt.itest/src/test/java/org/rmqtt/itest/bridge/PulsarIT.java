@@ -23,13 +23,12 @@ import org.apache.pulsar.client.api.Producer;
 import org.apache.pulsar.client.api.PulsarClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
-import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.load.HeavyLoad;
 
-@EnabledIf("isThere")
-@Tag("long")
+@Tag("soak")
+@HeavyLoad
 class PulsarIT extends Outages {
 
     private final int securePort = BrokerProcess.freePort();
@@ -38,10 +37,6 @@ class PulsarIT extends Outages {
 
     PulsarIT() throws IOException {
         super("pulsar", true);
-    }
-
-    static boolean isThere() {
-        return Tools.hasServer("pulsar");
     }
 
     @Override

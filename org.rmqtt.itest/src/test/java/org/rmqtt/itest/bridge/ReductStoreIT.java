@@ -18,11 +18,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.itest.fixture.Tools;
 
-@EnabledIf("isThere")
-@Tag("long")
+@Tag("soak")
 class ReductStoreIT extends Outages {
     private static final String TIME = "x-reduct-time-";
 
@@ -31,10 +29,6 @@ class ReductStoreIT extends Outages {
 
     ReductStoreIT() throws IOException {
         super("reductstore", false);
-    }
-
-    static boolean isThere() {
-        return Tools.hasServer("reductstore");
     }
 
     @Override

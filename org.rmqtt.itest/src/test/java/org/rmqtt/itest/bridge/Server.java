@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CancellationException;
@@ -11,6 +12,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
 
 /** A server of somebody else in a process of its own, with its folder. */
@@ -28,17 +30,10 @@ final class Server implements AutoCloseable {
     }
 
     static List<String> java(String server, String arguments) {
-        return Stream.concat(
-                        Stream.of(
-                                Path.of(System.getProperty("java.home"), "bin", "java")
-                                        .toString(),
-                                "-Xmx512m",
-                                "-XX:+UseSerialGC",
-                                "-XX:TieredStopAtLevel=1",
-                                "-cp",
-                                Tools.server(server) + "/*"),
-                        Stream.of(arguments.strip().split("\\s+")))
-                .toList();
+        List<String> command = new ArrayList<>(List.of(Jvm.JAVA, "-Xmx512m", "-cp", Tools.server(server) + "/*"));
+        command.addAll(Jvm.flags());
+        command.addAll(List.of(arguments.strip().split("\\s+")));
+        return command;
     }
 
     Server start() throws Exception {

@@ -12,16 +12,17 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 @Tag("long")
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasDatabases")
+@HeavyLoad
 class SqlBridgeIT {
+    private static final int TENTH = Outages.ALL / 10;
     private static final String PLUGIN = "egress-sql";
     private static final String BRIDGE = PLUGIN + "/db";
     private static final String NUMBERS =
@@ -118,30 +119,29 @@ class SqlBridgeIT {
     }
 
     private void crashesRepeatNothing(SqlServer db, Bridged broker) throws Exception {
-        Numbers.publish(broker.port(), "n", 1, Numbers.texts(0, 4000), db::crashAndRestart);
+        Numbers.publish(broker.port(), "n", 1, Numbers.texts(0, 4 * TENTH), db::crashAndRestart);
         broker.process.close();
         broker.start().order(BRIDGE, "pause");
         broker.await(BRIDGE, "state", "paused");
-        Numbers.publish(broker.port(), "n", 1, Numbers.texts(4000, 9000), () -> {});
+        Numbers.publish(broker.port(), "n", 1, Numbers.texts(4 * TENTH, 9 * TENTH), () -> {});
         broker.process.close();
         Tools.run(directory, "cp", "-a", "data/sessions", "before");
         broker.start();
-        db.await("SELECT count(DISTINCT n) FROM numbers", "9000");
+        db.await("SELECT count(DISTINCT n) FROM numbers", Integer.toString(9 * TENTH));
 
         // the worst crash: the journal has none of the acknowledgements
         broker.process.close();
         Tools.run(directory, "sh", "-ec", "rm -r data/sessions; mv before data/sessions");
-        Numbers.publish(broker.start().port(), "n", 1, Numbers.texts(9000, 10_000), () -> {});
-        broker.await(BRIDGE, row -> row.get("sent").getAsInt() >= 6000);
+        Numbers.publish(broker.start().port(), "n", 1, Numbers.texts(9 * TENTH, Outages.ALL), () -> {});
+        broker.await(BRIDGE, row -> row.get("sent").getAsInt() >= 6 * TENTH);
         assertEachOnce(db);
     }
 
     private static void assertEachOnce(SqlServer db) throws Exception {
-        db.await("SELECT count(DISTINCT n) FROM numbers", "10000");
-        assertThat(db.query("SELECT count(*) FROM numbers")).isEqualTo("10000");
+        db.await("SELECT count(DISTINCT n) FROM numbers", Integer.toString(Outages.ALL));
+        assertThat(db.query("SELECT count(*) FROM numbers")).isEqualTo(Integer.toString(Outages.ALL));
     }
 
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasInfluxDb")
     @Test
     void anotherNodeContinuesWhenTheBridgesNodeIsKilled() throws Exception {
         try (SqlServer postgres = new SqlServer("postgresql", data);
@@ -168,11 +168,11 @@ class SqlBridgeIT {
                 }
             }
 
-            Numbers.publish(nodes.port(2), "n", 1, Numbers.texts(0, 10_000), () -> nodes.kill(1));
+            Numbers.publish(nodes.port(2), "n", 1, Numbers.texts(0, Outages.ALL), () -> nodes.kill(1));
 
             assertEachOnce(postgres);
             assertEachOnce(maria);
-            influx.awaitNumbers(10_000);
+            influx.awaitNumbers(Outages.ALL);
         }
     }
 }

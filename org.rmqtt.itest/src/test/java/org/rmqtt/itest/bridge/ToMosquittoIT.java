@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -18,7 +17,6 @@ import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 
 /** Bridges to mosquitto, which keeps its sessions only if it ends in order. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquittoBroker")
 @Tag("long")
 class ToMosquittoIT extends MqttOutages {
     private final int securePort = BrokerProcess.freePort();

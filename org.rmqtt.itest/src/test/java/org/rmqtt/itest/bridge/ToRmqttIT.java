@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Jvm;
 
 /** Bridges to a second broker of ours, which may be killed. */
+@Tag("long")
 class ToRmqttIT extends MqttOutages {
     ToRmqttIT() throws IOException {}
 
@@ -27,8 +28,7 @@ max_mqueue_len = 100000
 max_inflight = 256
 """
                         .formatted(port));
-        List<String> command = new ArrayList<>(Server.java("", "-jar"));
-        command.addAll(List.of(BrokerProcess.jar().toString(), "-f", "far.toml", "--data-dir", "far"));
+        List<String> command = Jvm.rmqttd("-f", "far.toml", "--data-dir", "far");
         return new Server(folder, "Banner RMQTT", Map.of(), command);
     }
 

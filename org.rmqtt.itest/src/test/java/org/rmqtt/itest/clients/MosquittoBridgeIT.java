@@ -10,15 +10,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Peer.Delivery;
 
 /** A mosquitto broker that bridges to this one with its default settings. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquittoBroker")
+@Tag("long")
 class MosquittoBridgeIT {
     @TempDir
     Path directory;

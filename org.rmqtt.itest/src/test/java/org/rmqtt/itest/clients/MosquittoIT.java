@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -19,7 +19,7 @@ import org.rmqtt.itest.fixture.Peer.Delivery;
 import org.rmqtt.itest.fixture.Tools;
 
 /** mosquitto_pub and mosquitto_sub, over tcp and tls and with every version of MQTT. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquitto")
+@Tag("long")
 class MosquittoIT {
     @TempDir
     Path directory;

@@ -5,7 +5,6 @@ import static org.rmqtt.itest.fixture.CommonBroker.port;
 import static org.rmqtt.itest.fixture.CommonBroker.unique;
 
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.CommonBroker;
@@ -13,7 +12,6 @@ import org.rmqtt.itest.fixture.Scripts;
 import org.rmqtt.itest.fixture.Tools;
 
 /** MQTT.js in node: see {@code src/test/js/exchange.mjs} for what it does. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasNode")
 @Tag("long")
 class MqttJsIT {
 

@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,7 +28,6 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Tools;
 
 /** QUIC listeners with aioquic; what each case expects is in {@code quic.py}. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasAioquic")
 @Tag("long")
 class QuicIT {
     private static final Map<String, Integer> PORTS = new HashMap<>();

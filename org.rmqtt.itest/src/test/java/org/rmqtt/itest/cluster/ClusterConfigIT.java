@@ -23,7 +23,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The file of the cluster plug-in is edited while three nodes run as one cluster, over mutual TLS and with a secret. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-@Tag("soak")
+@Tag("long")
 class ClusterConfigIT {
     private static final List<String> TLS = List.of("tls.certificate", "tls.key", "tls.trusted");
 

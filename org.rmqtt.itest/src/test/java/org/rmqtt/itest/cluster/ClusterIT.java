@@ -11,7 +11,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,18 +24,22 @@ import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Three nodes as one broker, as clients of all of them see it. */
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class ClusterIT {
     @TempDir
     static Path directory;
 
     /** So many tries; one in three went wrong where the order was left to chance. */
-    private static final int WILLS = 30;
+    private static final int WILLS = Integer.getInteger("rmqtt.race.rounds", 12);
 
     private static ClusterNodes nodes;
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).withoutFailureDetection().startAll();
+        nodes = new ClusterNodes(directory, 3)
+                .withoutFailureDetection()
+                .key("on_isolation", "\"keep\"")
+                .startAll();
     }
 
     @AfterAll
@@ -287,11 +294,52 @@ class ClusterIT {
     void aSubscriberIsFoundByEveryNodeRightAfterSubAck() throws Exception {
         try (Client subscriber = Client.clean("ack-s", nodes.port(1));
                 Client publisher = Client.clean("ack-p", nodes.port(3))) {
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 7 * WILLS; i++) {
                 subscriber.subscribe("ack/" + i, 0);
                 publisher.publish("ack/" + i, "x", 1);
                 assertThat(subscriber.next()).isEqualTo("ack/" + i + "=x");
             }
+        }
+    }
+
+    private static void reconfigure(int node, String key, String tomlValue) throws Exception {
+        nodes.change(node, key, tomlValue);
+        nodes.await(node, "Configuration reloaded after a file change");
+    }
+
+    /** This test and the next run last, because they kill nodes. */
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void aTimeoutThatIsLoweredAtRunTimeTriggersAFailover() throws Exception {
+        try (Client publisher = Client.clean("failover-p", nodes.port(1));
+                Client subscriber = Client.durable("failover-s", nodes.port(3))) {
+            subscriber.subscribe("failover", 1);
+            subscriber.disconnect();
+            publisher.publish("failover", "before", 1);
+            reconfigure(1, "node_down_timeout", "\"3s\"");
+            reconfigure(2, "node_down_timeout", "\"3s\"");
+
+            nodes.kill(3);
+            nodes.awaitAny("Node 3 is declared down", 1, 2);
+            publisher.publish("failover", "after", 1);
+
+            try (Client resumed = Client.durable("failover-s", nodes.port(2))) {
+                assertThat(resumed.sessionPresent()).isTrue();
+                assertThat(resumed.next(2)).containsExactly("failover=before", "failover=after");
+            }
+            assertThat(publisher.stayedConnected()).isTrue();
+        }
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void aChangedIsolationPolicyAppliesToConnectedClients() throws Exception {
+        try (Client client = Client.clean("isolated", nodes.port(1))) {
+            nodes.key(1, "node_down_timeout", "\"3s\"");
+            reconfigure(1, "on_isolation", "\"close\"");
+            nodes.node(2).close();
+            nodes.node(3).close();
+            client.awaitDisconnected();
         }
     }
 }

@@ -21,9 +21,11 @@ import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /** A cluster plug-in that cannot do what it should: it says why, its process lives, and it goes on when it can. */
 @Tag("long")
+@FailureDetection
 class ClusterTroubleIT {
     private static final int IMPLEMENTATION_SPECIFIC = 0x83;
 
@@ -40,7 +42,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void aListWithAnIdTwiceEndsNothingAndIsNamed() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         nodes.key("raft_peer_addrs", "[\"1@127.0.0.1:6003\", \"1@127.0.0.1:6004\"]")
@@ -51,7 +52,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void portsInUseAreNamedAndTakenWhenTheyAreFree() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         try (ServerSocket raft = occupy(nodes.raftPort(1))) {
@@ -72,7 +72,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void aClusterOfOneHasASnapshotOfANewerReleaseThenADamagedLog() throws Exception {
         nodes = new ClusterNodes(directory, 1)
                 .key("raft.snapshot_interval", "\"1s\"")
@@ -125,7 +124,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void aClusterOfTwoStandsStillWithoutTheOtherAndGoesOnWithIt() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("health.unavailable_check_interval", "\"200ms\"")
@@ -149,7 +147,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void aClusterOfOneGrowsToTwoThoughTheirLinkIsCut() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .overLinks()
@@ -231,7 +228,6 @@ class ClusterTroubleIT {
     }
 
     @Test
-    @Tag("soak")
     void theProcessEndsWhenItHasBeenUnavailableAsOftenAsConfiguredAndNotBefore() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         String others = ", \"2@no-such-host.invalid:5363\", \"3@127.0.0.1:1\"]";

@@ -4,15 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Jvm;
 
 /** The majority is lost for good, and the commands that help then. */
 @Tag("long")
@@ -29,11 +28,7 @@ class DisasterIT {
 
     /** Asks node 1; the words that it says are expected sooner or later. */
     private void untilItSays(String words, String... command) throws Exception {
-        List<String> all = new ArrayList<>(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "-jar",
-                BrokerProcess.jar().toString(),
-                "cluster"));
+        List<String> all = Jvm.rmqttd("cluster");
         all.addAll(List.of(command));
         all.addAll(List.of("--data-dir", directory.resolve("node1/data").toString()));
         until(
@@ -66,7 +61,6 @@ class DisasterIT {
     }
 
     @Test
-    @Tag("soak")
     void aBackUpBringsSessionsBackAndKeepsThoseThatAreConnected() throws Exception {
         nodes = new ClusterNodes(directory, 1).startAll();
         String backup = directory.resolve("backup").toString();

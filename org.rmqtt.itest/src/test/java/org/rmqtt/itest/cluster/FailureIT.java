@@ -20,8 +20,11 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /** Nodes that die, leave by plan, stand still and come back, with real clients on the others. The tests share a cluster. */
+@Tag("long")
+@FailureDetection
 class FailureIT {
     private static final int NODES = 3;
     private static final int SERVER_UNAVAILABLE = 0x88;
@@ -123,7 +126,6 @@ class FailureIT {
     }
 
     @Test
-    @Tag("long")
     void aNodeComesBackFromItsDiskAndCatchesUp() throws Exception {
         nodes.kill(2);
         try (Client subscriber = Client.durable("sub", nodes.port(3));
@@ -143,7 +145,6 @@ class FailureIT {
     }
 
     @Test
-    @Tag("long")
     void aNodeThatIsBackAtOnceGetsWhatCameForItsSessionsMeanwhile() throws Exception {
         try (Client publisher = Client.clean("publisher", nodes.port(1))) {
             Client durable = Client.durable("soon", nodes.port(2));
@@ -214,7 +215,6 @@ class FailureIT {
     }
 
     @Test
-    @Tag("long")
     void theMajorityFailsAndComesBackOneAfterTheOther() throws Exception {
         try (Client subscriber = Client.durable("major", nodes.port(3))) {
             subscriber.subscribe("major/#", 1);
@@ -234,7 +234,6 @@ class FailureIT {
     }
 
     @Test
-    @Tag("long")
     void allNodesAreKilledAndTheFirstToComeBackRefusesClientsUntilItHasTheSubscriptions() throws Exception {
         Client before = Client.durable("all", nodes.port(1));
         before.subscribe("all/#", 1);
@@ -265,7 +264,6 @@ class FailureIT {
     }
 
     @Test
-    @Tag("long")
     void withoutAQuorumConnectedClientsGoOnAndNewOnesAreRefused() throws Exception {
         try (Client publisher = Client.clean("outage-p", nodes.port(1));
                 Client subscriber = Client.durable("outage-s", nodes.port(1))) {

@@ -17,12 +17,14 @@ import org.rmqtt.itest.cluster.FaultSchedule.Kind;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.HistoryRules;
 import org.rmqtt.test.support.Seeds;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /**
  * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryRules}.
  * {@code -Drmqtt.fault.rounds} sets the number of random schedules, {@code -Drmqtt.seed} the seed of the first.
  */
 @Tag("long")
+@FailureDetection
 class FaultIT {
     private static final int SIZE = 3;
     private static final long DOWN_MILLIS = 2000;

@@ -118,7 +118,6 @@ class LinkIT {
     }
 
     @Test
-    @Tag("soak")
     void retainedMessagesConvergeAfterAPartition() throws Exception {
         try (Client one = Client.clean("part-1", nodes.port(1));
                 Client three = Client.clean("part-3", nodes.port(3))) {
@@ -177,7 +176,6 @@ class LinkIT {
     }
 
     @Test
-    @Tag("soak")
     void whatAClientPublishesAfterItsMoveComesAfterWhatItHasPublishedBefore() throws Exception {
         try (Client far = Client.clean("own-far", nodes.port(3));
                 Client before = Client.durable("own", nodes.port(2));
@@ -203,7 +201,6 @@ class LinkIT {
     }
 
     @Test
-    @Tag("soak")
     void aNodeIsFoundWhereItsNameLeadsToNow() throws Exception {
         try (Client three = Client.clean("name-3", nodes.port(3));
                 Client one = Client.clean("name-1", nodes.port(1))) {

@@ -18,10 +18,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /** Nodes that form, join, leave and lead a cluster. One cluster goes through all of it, in the order of the tests. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("long")
+@FailureDetection
 class MembershipIT {
     private static final Pattern CLUSTER = Pattern.compile("belongs to cluster (\\S+)");
     private static final Pattern LEADER = Pattern.compile("\"leader_id\":([1-3]),");

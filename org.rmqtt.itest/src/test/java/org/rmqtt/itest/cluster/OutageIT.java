@@ -12,6 +12,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** What clients meet at a node whose cluster plug-in cannot work. */
+@Tag("long")
 class OutageIT {
     private static final int SERVER_SHUTTING_DOWN = 0x8B;
     private static final int SERVER_UNAVAILABLE = 0x88;
@@ -51,7 +52,6 @@ class OutageIT {
     }
 
     @Test
-    @Tag("soak")
     void aNodeWithoutAQuorumGoesOnAloneWhenThePlugInStops() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("try_lock_timeout", "\"50ms\"")
@@ -70,7 +70,6 @@ class OutageIT {
     }
 
     @Test
-    @Tag("long")
     void aNodeThatDrainsWhenThePlugInStopsSendsItsClientsElsewhere() throws Exception {
         nodes = new ClusterNodes(directory, 3).key("on_stop", "\"drain\"").startAll();
         try (Client subscriber = Client.durable("drained", nodes.port(1));

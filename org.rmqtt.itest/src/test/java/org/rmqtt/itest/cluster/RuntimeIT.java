@@ -16,6 +16,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The cluster plug-in is started and stopped in running brokers whose clients stay connected. */
+@Tag("long")
 class RuntimeIT {
     private static final int CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
 
@@ -54,7 +55,6 @@ class RuntimeIT {
     }
 
     @Test
-    @Tag("long")
     void standAloneBrokersBecomeAClusterAndPartAgain() throws Exception {
         List<Client> clients = new ArrayList<>();
         for (int i = 1; i <= 3; i++) {

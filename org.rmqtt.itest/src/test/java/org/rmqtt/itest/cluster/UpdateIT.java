@@ -20,8 +20,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Console;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /** The bundles of the cluster are updated in running nodes. */
+@Tag("long")
+@FailureDetection
 class UpdateIT {
     private static final String RAFT = "org.rmqtt.cluster.raft";
     private static final String GRPC = "org.rmqtt.cluster.grpc";
@@ -145,7 +148,6 @@ class UpdateIT {
     }
 
     @Test
-    @Tag("long")
     void anUpdateThatDoesNotEndLosesNothing() throws Exception {
         try (Client there = Client.durable("left", nodes.port(2));
                 Client here = Client.clean("stays", nodes.port(1))) {
@@ -165,7 +167,6 @@ class UpdateIT {
     }
 
     @Test
-    @Tag("long")
     void aNodeGoesOnAloneWhenABundleIsStoppedAlsoAmidAnUpdate() throws Exception {
         for (String bundle : List.of(RAFT, GRPC)) {
             console(1, bundle, "stop");

@@ -22,15 +22,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 /** The nodes of {@code compose.yaml} with their environment, behind HAProxy with the shipped configuration. */
 @Tag("long")
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasNetworkNamespaces")
+@HeavyLoad
 class ComposeIT {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String READY = "/api/v1/health/replicated";

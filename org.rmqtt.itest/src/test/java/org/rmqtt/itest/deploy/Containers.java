@@ -17,6 +17,7 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Await;
 
@@ -142,7 +143,7 @@ final class Containers implements AutoCloseable {
                 "RMQTT_MACHINE",
                 "small",
                 "RMQTT_JAVA_OPTS",
-                "-Xmx256m -XX:TieredStopAtLevel=1",
+                Jvm.scriptOptions(),
                 "RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_NODE_DOWN_TIMEOUT",
                 "15s"));
         return run(

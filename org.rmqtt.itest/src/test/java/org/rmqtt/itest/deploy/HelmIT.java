@@ -18,17 +18,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.Await;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 /** Installs the chart in a real kube-apiserver, and runs the pods that the server has stored. The test stands in for the controllers and the kubelet. */
-@Tag("long")
-@EnabledIf("isPossible")
+@Tag("soak")
+@HeavyLoad
 class HelmIT {
     private static final Path CHART = BrokerProcess.root().resolve("run/helm/rmqtt");
     private static final String SERVICE = "rmqtt-nodes.default.svc.cluster.local";
@@ -50,10 +50,6 @@ class HelmIT {
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
-
-    static boolean isPossible() {
-        return Tools.hasNetworkNamespaces() && Tools.hasServer("kubernetes");
-    }
 
     private static List<String> command(String line) {
         return Stream.of((Tools.server("kubernetes") + "/bin/" + line).split(" "))

@@ -14,7 +14,6 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
@@ -23,7 +22,6 @@ import org.rmqtt.itest.fixture.Tools;
 
 /** Moves from a running Mosquitto to the broker, which then serves the same clients on the same ports. */
 @Tag("long")
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasMosquittoBroker")
 class MosquittoImportIT {
     /** More than Mosquitto's default queue holds. */
     private static final int RETAINED = 3000;

@@ -8,15 +8,13 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 
 /** What the queue of an offline client keeps, and what default lifetimes leave alone. */
 class DefaultLimitsIT {
-    @TempDir
-    Path directory;
 
     private static void leave(BrokerProcess broker) throws Exception {
         try (Client device = Client.durable("device", broker.port())) {
@@ -33,9 +31,9 @@ class DefaultLimitsIT {
 
     @Test
     void aFullQueueDropsQos0FirstAndLogsItsFirstDrop() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .key("listener.tcp.external.max_mqueue_len", "4")
-                        .start();
+                        .borrow();
                 Client sensor = Client.clean("sensor", broker.port())) {
             leave(broker);
             sensor.publish("t/alarm", "1", 1)
@@ -55,9 +53,9 @@ class DefaultLimitsIT {
 
     @Test
     void qos0NeedNotBeQueuedAtAll() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .key("mqtt.mqueue_store_qos0", "false")
-                        .start();
+                        .borrow();
                 Client sensor = Client.clean("sensor", broker.port())) {
             leave(broker);
             sensor.publish("t/value", "a", 0).publish("t/alarm", "1", 1);
@@ -67,11 +65,11 @@ class DefaultLimitsIT {
 
     @Test
     void defaultLifetimesSpareRetainedMessages() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .key("listener.tcp.external.message_expiry_interval", "'1s'")
                         .key("listener.tcp.external.delayed_publish", "true")
                         .plugin("rmqtt-http-api", "message_expiry_interval = '1s'")
-                        .start();
+                        .borrow();
                 Client sensor = Client.clean("sensor", broker.port())) {
             leave(broker);
             sensor.retain("t/state", "on").publish("t/event", "old", 1);

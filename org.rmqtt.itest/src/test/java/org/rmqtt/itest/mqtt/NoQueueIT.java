@@ -2,9 +2,8 @@ package org.rmqtt.itest.mqtt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
@@ -12,10 +11,10 @@ import org.rmqtt.itest.fixture.Props;
 /** What only waits until it is stored does not count against {@code max_mqueue_len}. */
 class NoQueueIT {
     @Test
-    void aConnectedPersistentClientGetsWhatItsWindowTakes(@TempDir Path directory) throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+    void aConnectedPersistentClientGetsWhatItsWindowTakes() throws Exception {
+        try (BrokerProcess broker = BrokerPool.broker()
                         .key("listener.tcp.external.max_mqueue_len", "0")
-                        .start();
+                        .borrow();
                 Peer reader = Peer.of(5, "reader").resume().connect(broker.port())) {
             reader.subscribe("t", 2);
             try (Peer writer = Peer.of(5, "writer").will("t", "will", 1, false).connect(broker.port())) {

@@ -6,6 +6,7 @@ import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -14,6 +15,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** Retained messages are switched off and on. */
+@Tag("long")
 class RetainerOffIT {
     private static final int RETAIN_AVAILABLE = 0x25;
 

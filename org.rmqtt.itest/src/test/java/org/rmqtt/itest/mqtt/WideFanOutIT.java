@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 
 /** One message for so many clients of one loop that it is written in several slices. */
+@Tag("long")
 class WideFanOutIT {
     private static final int RECEIVERS = 1300;
     private static final int MESSAGES = 5;

@@ -5,14 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Client;
 
 /** The dashboard in a real browser. Pictures of the pages are kept in {@code target/pictures}. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
 @Tag("long")
 class DashboardIT {
     @TempDir

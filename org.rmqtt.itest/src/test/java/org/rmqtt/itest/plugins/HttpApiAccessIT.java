@@ -3,6 +3,7 @@ package org.rmqtt.itest.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -10,6 +11,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 
 /** Who may use the HTTP API, and what its configuration does while clients are connected. */
+@Tag("long")
 class HttpApiAccessIT {
     private static final String NAME = "rmqtt-http-api";
 

@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -29,6 +30,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The plug-in rmqtt-http-api of one broker. */
+@Tag("long")
 class HttpApiIT {
     private static final String NAME = "rmqtt-http-api";
 

@@ -14,7 +14,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Api.Answer;
@@ -24,6 +23,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.TestBundle;
 
 /** Jars are uploaded to, rolled back on and removed from both nodes of a cluster. */
+@Tag("long")
 class JarUploadIT {
     private static final String ALLOWED = "plugins.allow_upload = true";
 
@@ -214,8 +214,6 @@ class JarUploadIT {
     }
 
     @Test
-    @Tag("long")
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
     void theDashboardExplainsABrokenUpdateAndRollsItBack() throws Exception {
         assertChanged(first.upload("/jars", jar("rmqtt-page", "1.0.0", 1)), 2);
         awaitRunning("rmqtt-page", "1.0.0");

@@ -1,7 +1,6 @@
 package org.rmqtt.itest.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,26 +16,25 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.session.storage.redis.RedisServer;
 
 /** Clients that subscribe late get what was published before. */
+@Tag("long")
 class MessageStorageIT {
     private static final int MESSAGES = 3000;
-
-    @TempDir
-    static Path directory;
 
     private static BrokerProcess broker;
 
     @BeforeAll
     static void start() throws Exception {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("listener.tcp.external.max_mqueue_len", "100000")
                 .plugin("rmqtt-message-storage", "")
                 .plugin("rmqtt-http-api", "")
-                .start();
+                .borrow();
     }
 
     @AfterAll
@@ -114,10 +112,8 @@ class MessageStorageIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"disk", "redis"})
-    @Tag("long")
     void messagesAreThereAgainAfterARestart(String type, @TempDir Path ofBroker, @TempDir Path ofRedis)
             throws Exception {
-        assumeTrue(type.equals("disk") || RedisServer.isThere());
         try (RedisServer redis = type.equals("disk") ? null : new RedisServer(ofRedis)) {
             String url = redis == null ? "" : "storage.redis.url = \"" + redis.url() + "\"\n";
             BrokerProcess.Builder builder = BrokerProcess.in(ofBroker)

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -58,7 +57,6 @@ class OpenApiIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasNode")
     void inTypeScript() throws Exception {
         Path work = Scripts.installed();
         Tools.run(work, "node", "node_modules/.bin/openapi-typescript", description.toString(), "-o", "api.d.mts");
@@ -75,7 +73,6 @@ class OpenApiIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasNode")
     void everyAnswerIsAsDescribed() throws Exception {
         assertThat(Tools.run(Scripts.installed(), "node", "contract.mjs", url)).contains("all as described");
     }
@@ -127,6 +124,7 @@ class OpenApiIT {
         Tools.run(
                 made,
                 JAVA + "c",
+                "-J-XX:TieredStopAtLevel=1",
                 "-proc:none",
                 "-cp",
                 path,

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
@@ -223,7 +224,7 @@ class OpenTelemetryIT {
 
     @Test
     void wrongSettingsChangeNothingAndRightOnesActAtOnce() throws Exception {
-        broker = BrokerProcess.in(directory).plugin(NAME, toml("")).start();
+        broker = BrokerPool.broker().plugin(NAME, toml("")).borrow();
         Path text = Files.writeString(directory.resolve("text.pem"), "no certificate");
         Map<String, List<String>> wrong = Map.of(
                 "interval = \"10ms\"\ntimeout = \"6m\"\ncompression = \"zip\"",

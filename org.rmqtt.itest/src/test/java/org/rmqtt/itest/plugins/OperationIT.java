@@ -32,6 +32,7 @@ import org.rmqtt.itest.fixture.HookServer;
 import org.rmqtt.itest.fixture.Peer;
 
 /** Tokens, alarms, traces and downloads through the API. */
+@Tag("long")
 class OperationIT {
     @TempDir
     Path directory;
@@ -52,7 +53,6 @@ class OperationIT {
     }
 
     @Test
-    @Tag("long")
     void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                 .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api']")
@@ -197,7 +197,6 @@ class OperationIT {
     }
 
     @Test
-    @Tag("long")
     void aBackUpCanBeRestoredAndDiagnosticsHaveNoSecret() throws Exception {
         Path second = directory.resolve("second");
         try (BrokerProcess broker = BrokerProcess.in(directory)

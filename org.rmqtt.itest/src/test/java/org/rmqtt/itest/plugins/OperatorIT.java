@@ -14,17 +14,17 @@ import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.test.support.load.HeavyLoad;
 
 /** An operator's jobs in a real browser, on three nodes with 500 clients. Pictures of all pages are kept in {@code target/pictures}. */
-@EnabledIf("org.rmqtt.itest.fixture.Tools#hasChromium")
 @Tag("long")
+@HeavyLoad
 class OperatorIT {
     private static final String SLOW = "slow-consumer";
 

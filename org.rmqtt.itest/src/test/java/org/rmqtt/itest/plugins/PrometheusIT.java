@@ -12,7 +12,6 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Api.Answer;
@@ -43,7 +42,6 @@ class PrometheusIT {
 
     /** The parser is that of the project Prometheus. */
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPrometheus")
     void prometheusReadsThePage() throws Exception {
         Path page = directory.resolve("metrics.txt");
         Answer answer = api.get("/metrics/prometheus");
@@ -69,7 +67,6 @@ class PrometheusIT {
     }
 
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPrometheusServer")
     void everyPanelOfTheDashboardHasSomethingToShow() throws Exception {
         // so that there is a pause to show
         Tools.run(directory, "jcmd", Long.toString(broker.pid()), "GC.run");
@@ -92,7 +89,6 @@ class PrometheusIT {
 
     /** The parser is that of the project Prometheus, which is strict here. */
     @Test
-    @EnabledIf("org.rmqtt.itest.fixture.Tools#hasPrometheus")
     void openMetricsIsForWhoeverAsksForIt() throws Exception {
         Path page = directory.resolve("openmetrics.txt");
         Api scraper = new Api(

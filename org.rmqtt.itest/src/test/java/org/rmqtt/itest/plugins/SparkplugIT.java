@@ -8,7 +8,6 @@ import com.hivemq.client.mqtt.mqtt5.Mqtt5BlockingClient;
 import com.hivemq.client.mqtt.mqtt5.Mqtt5Client;
 import com.hivemq.client.mqtt.mqtt5.message.publish.Mqtt5Publish;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.Date;
 import java.util.concurrent.TimeUnit;
 import org.eclipse.paho.client.mqttv3.MqttClient;
@@ -25,7 +24,7 @@ import org.eclipse.tahu.message.model.Topic;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.test.support.Await;
 
@@ -35,14 +34,11 @@ class SparkplugIT {
     private static final String CERTIFICATES = "$sparkplug/certificates/";
     private static final Date CONNECT_TIME = new Date(1_000_000_000_000L);
 
-    @TempDir
-    static Path directory;
-
     private static BrokerProcess broker;
 
     @BeforeAll
     static void start() throws IOException {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .plugin(NAME, "")
                 .plugin(
                         "rmqtt-acl",
@@ -50,7 +46,7 @@ class SparkplugIT {
                         disconnect_if_pub_rejected = false
                         rules = [["deny", "all", "publish", ["spBv1.0/+/NBIRTH/denied"]], ["allow", "all"]]
                         """)
-                .start();
+                .borrow();
     }
 
     @AfterAll

@@ -13,6 +13,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -21,6 +22,7 @@ import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Tools;
 
 /** A plug-in in the plug-in directory gets the same checks, forms and reference page as a shipped one. */
+@Tag("long")
 class ThirdPartySettingsIT {
     private static final String PLUGIN = "acme-geofence";
     private static final String PID = "org.acme.geofence";

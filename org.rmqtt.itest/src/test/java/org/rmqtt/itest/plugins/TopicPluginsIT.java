@@ -9,11 +9,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** Rewritten topics, automatic subscriptions and messages for one client, and the parts of the core that can be switched off. */
+@Tag("long")
 class TopicPluginsIT {
     private static final String REWRITE = "rmqtt-topic-rewrite";
     private static final String RULES =
@@ -41,10 +43,10 @@ class TopicPluginsIT {
 
     @Test
     void theMostSpecificRuleRewritesOnceWhoeverPublishes() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .plugin(REWRITE, RULES)
                         .plugin("rmqtt-http-api", "")
-                        .start();
+                        .borrow();
                 Peer all = Peer.of(5, "all").connect(broker.port());
                 Peer device = Peer.of(4, "d1").will("me", "gone", 1, false).connect(broker.port());
                 Peer wild = Peer.of(4, "#").connect(broker.port())) {
@@ -81,7 +83,6 @@ class TopicPluginsIT {
     }
 
     @Test
-    @Tag("long")
     void subscribersGetTheTopicsThatTheyHaveAskedForAlsoAfterACrash() throws Exception {
         BrokerProcess.Builder setup =
                 BrokerProcess.in(directory).plugin(REWRITE, RULES).key("listener.tcp.external.max_subscriptions", "3");
@@ -112,7 +113,7 @@ class TopicPluginsIT {
 
     @Test
     void clientsAreSubscribedAsIfTheyHadAsked() throws Exception {
-        try (BrokerProcess broker = BrokerProcess.in(directory)
+        try (BrokerProcess broker = BrokerPool.broker()
                         .plugin(
                                 "rmqtt-auto-subscription",
                                 """
@@ -123,7 +124,7 @@ class TopicPluginsIT {
                       { topic_filter = "$exclusive/one", qos = 1 },
                     ]""")
                         .plugin("rmqtt-acl", "rules = [['deny', 'all', 'subscribe', ['secret']], ['allow', 'all']]")
-                        .start();
+                        .borrow();
                 Peer wild = Peer.of(5, "+").connect(broker.port())) {
             assertThat(wild.retain("to/d/1", 1, "kept")).isEqualTo(0x10);
             try (Peer device = Peer.of(5, "d").resume().credentials("anna", "x").connect(broker.port())) {

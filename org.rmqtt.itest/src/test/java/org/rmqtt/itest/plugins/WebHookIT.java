@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.HookServer;
@@ -29,6 +30,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The plug-in rmqtt-web-hook, told to a real HTTP server and to files. */
+@Tag("long")
 class WebHookIT {
     private static final String NAME = "rmqtt-web-hook";
     private static final List<String> EVENTS = List.of(
@@ -74,10 +76,10 @@ class WebHookIT {
     }
 
     private void start(String toml) throws IOException {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("listener.tcp.external.max_mqueue_len", "2")
                 .plugin(NAME, toml)
-                .start();
+                .borrow();
     }
 
     private static String text(JsonObject event, String field) {
@@ -165,7 +167,6 @@ class WebHookIT {
     }
 
     @Test
-    @Tag("long")
     void whatFailsForNowIsTriedAgainAndKeepsTheOrderOfAClient() throws Exception {
         AtomicInteger failures = new AtomicInteger(3);
         server.answer(post -> failures.getAndDecrement() > 0 ? 503 : 200);
@@ -183,7 +184,6 @@ class WebHookIT {
     }
 
     @Test
-    @Tag("long")
     void aServerThatDoesNotAnswerHoldsNobodyUpAndTheBoundHolds() throws Exception {
         server.answer(post -> 0);
         start("urls = [\"" + server.url("/") + "\"]\nqueue_capacity = 10\nconcurrency_limit = 1\n"
@@ -200,7 +200,6 @@ class WebHookIT {
     }
 
     @Test
-    @Tag("long")
     void requestsAreSignedAndRulesHaveTheirOwnUrls() throws Exception {
         Path file = directory.resolve("hooks/events.log");
         start("urls = [\"" + file.toUri() + "\"]\nhmac_secret = \"secret\"\n"
@@ -253,12 +252,12 @@ class WebHookIT {
 
     @Test
     void eventsAlsoFireWhenTheBrokerActsForAClient() throws Exception {
-        broker = BrokerProcess.in(directory)
+        broker = BrokerPool.broker()
                 .key("listener.tcp.external.delayed_publish", "true")
                 .plugin(NAME, allRules())
                 .plugin("rmqtt-http-api", "")
                 .plugin("rmqtt-auto-subscription", "subscribes = [{ topic_filter = 'auto/${clientid}', qos = 1 }]")
-                .start();
+                .borrow();
         Api api = new Api(broker);
         api.await("/brokers", answer -> answer.status() == 200);
         try (Client device = Client.durable("device", broker.port())) {

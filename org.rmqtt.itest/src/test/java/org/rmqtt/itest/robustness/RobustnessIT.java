@@ -15,6 +15,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -27,6 +28,7 @@ import org.rmqtt.test.support.Seeds;
  * reports no failure of its own and does not grow. The seed is printed; {@code -Drmqtt.seed} repeats a run and {@code
  * -Drmqtt.seeds} says how many seeds there are.
  */
+@Tag("long")
 class RobustnessIT {
     private static final int CONNECTIONS_PER_SEED = 40;
     private static final Pattern FAILURE = Pattern.compile("^[-0-9]+ [:.0-9]+ ERROR|^\\s+at |Exception|OutOfMemory");

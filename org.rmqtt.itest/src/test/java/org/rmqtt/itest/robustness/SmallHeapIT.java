@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -26,6 +27,7 @@ import org.rmqtt.itest.fixture.Peer.Delivery;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** Large messages that nobody takes, more of them than the heap has room for. Small clients do not notice. */
+@Tag("long")
 class SmallHeapIT {
     private static final int HEAP_MEGABYTES = 144;
     private static final int PICTURES = 600;

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.test.support.Await;
@@ -28,7 +29,7 @@ import org.rmqtt.test.support.Await;
  * Plug-ins are started, reconfigured, updated and stopped under numbered QoS 1 traffic. No message is lost, no client is disconnected,
  * and no class loader or thread is left. The baseline is taken after a warm-up, which loads the libraries that plug-ins share.
  */
-@Tag("soak")
+@Tag("long")
 class SwapIT {
     private static final int CYCLES = Integer.getInteger("rmqtt.swap.cycles", 150);
     private static final int CLUSTER_CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
@@ -58,7 +59,7 @@ class SwapIT {
     void everyShippedPluginIsSwappedOnOneNode() throws Exception {
         HttpServer sink = sink();
         try (ServerSocket dead = closingServer();
-                BrokerProcess far = BrokerProcess.in(directory.resolve("far")).start()) {
+                BrokerProcess far = BrokerPool.broker().borrow()) {
             Map<String, SwapPlan> plans = SwapPlan.all(
                     "http://127.0.0.1:" + sink.getAddress().getPort() + "/",
                     "127.0.0.1:" + far.port(),

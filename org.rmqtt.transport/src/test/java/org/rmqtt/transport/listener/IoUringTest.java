@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.transport.codec.Bytes.packet;
 
 import io.netty.channel.uring.IoUring;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIf;
 import org.rmqtt.api.mqtt.MqttVersion;
@@ -11,6 +12,7 @@ import org.rmqtt.transport.fixture.TestClient;
 import org.rmqtt.transport.fixture.TestLoops;
 
 @EnabledIf("isAvailable")
+@Tag("long")
 class IoUringTest {
     static boolean isAvailable() {
         return IoUring.isAvailable();

@@ -9,6 +9,7 @@ import java.net.ServerSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.test.support.Ports;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.Served;
 import org.rmqtt.transport.fixture.TestClient;
@@ -54,7 +55,7 @@ class ModifyTest {
             old.connect(MqttVersion.V5);
             server.gate.take();
 
-            server.listener.modify(Listening.settings("addr", "127.0.0.1:" + freePort()));
+            server.listener.modify(Listening.settings("addr", "127.0.0.1:" + Ports.free()));
 
             InetSocketAddress after = server.listener.boundAddress();
             assertThat(after).isNotEqualTo(before);
@@ -67,7 +68,7 @@ class ModifyTest {
 
     @Test
     void listensAgainAtTheSameAddressWithOtherSocketOptions() throws Exception {
-        String addr = "127.0.0.1:" + freePort();
+        String addr = "127.0.0.1:" + Ports.free();
         server.listener.modify(Listening.settings("addr", addr));
         connect(server.listener.boundAddress());
 
@@ -108,12 +109,6 @@ class ModifyTest {
             assertThatThrownBy(() -> new Listening("addr", "127.0.0.1:" + taken.getLocalPort()))
                     .isInstanceOf(IllegalStateException.class)
                     .hasMessageContaining("listener test failed to bind 127.0.0.1:" + taken.getLocalPort());
-        }
-    }
-
-    private static int freePort() throws IOException {
-        try (ServerSocket socket = new ServerSocket(0)) {
-            return socket.getLocalPort();
         }
     }
 }

@@ -21,10 +21,12 @@ import org.apache.ratis.server.raftlog.segmented.SegmentedRaftLogOutputStream;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.SizeInBytes;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Segments are written by Ratis and read by Ratis; in between a disk model forgets what was not synced. */
+@Tag("long")
 class LogCheckTest {
     private static final int SECTOR = 512;
     private static final int ADVANCE = 16 * 1024;

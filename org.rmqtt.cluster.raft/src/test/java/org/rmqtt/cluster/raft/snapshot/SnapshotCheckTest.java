@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.cluster.StateMachine;
@@ -19,6 +20,7 @@ import org.rmqtt.cluster.raft.disk.Folders;
 import org.rmqtt.cluster.raft.disk.ForgetfulDisk;
 
 /** The folder of a group as a crash leaves it at each step while Ratis puts a received snapshot in its place. */
+@Tag("long")
 class SnapshotCheckTest {
     private static final long OLD = 100;
     private static final long RECEIVED = 500;

@@ -19,13 +19,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.test.support.Seeds;
 
 /** Redis goes, comes back, forgets, or has two masters. */
-@EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
+@Tag("long")
 class OutageTest {
     private static final long MUCH = 1 << 20;
 

@@ -11,12 +11,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIf;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.test.support.Ports;
 
 /** A journal finds its keys in a Redis Cluster, and again when the server that had them is gone. */
-@EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
+@Tag("long")
 class RedisClusterTest {
     private static final int SERVERS = 6;
 
@@ -38,7 +39,7 @@ class RedisClusterTest {
                     "--cluster-enabled",
                     "yes",
                     "--cluster-port",
-                    "" + RedisServer.freePort(),
+                    "" + Ports.free(),
                     "--cluster-node-timeout",
                     "1000",
                     "--repl-diskless-sync-delay",

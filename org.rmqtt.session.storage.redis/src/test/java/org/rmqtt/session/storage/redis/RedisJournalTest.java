@@ -7,13 +7,13 @@ import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.session.storage.JournalContract;
 
 /** The journal in Redis keeps the promises. */
-@EnabledIf("org.rmqtt.session.storage.redis.RedisServer#isThere")
+@Tag("long")
 class RedisJournalTest extends JournalContract {
     private static final long WAITING_BYTES = 1 << 20;
 

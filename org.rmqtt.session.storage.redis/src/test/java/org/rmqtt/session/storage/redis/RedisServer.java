@@ -1,32 +1,23 @@
 package org.rmqtt.session.storage.redis;
 
 import java.io.BufferedReader;
-import java.io.File;
 import java.io.IOException;
 import java.io.InputStreamReader;
-import java.io.UncheckedIOException;
-import java.net.BindException;
-import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.test.support.Ports;
 
 /** A Redis server of a test, on loopback. It may end and come back at the same port with what it has on the disk. */
 public final class RedisServer implements AutoCloseable {
     private static final String PROGRAM = "redis-server";
-    private static final int FIRST_PORT = 14_000;
-    private static final int PORTS = 5000;
     private static final long PATIENCE_SECONDS = 60;
 
     private final Path directory;
     private final List<String> options;
-    private final int port = freePort();
+    private final int port = Ports.free();
     private Process process;
 
     /** Starts it; what it has been given is on the disk before it says so, unless an option says otherwise. */
@@ -34,27 +25,6 @@ public final class RedisServer implements AutoCloseable {
         this.directory = directory;
         this.options = List.of(options);
         start();
-    }
-
-    /** Whether there is a Redis; with CI_ALL_TOOLS=true there must be. */
-    public static boolean isThere() {
-        return "true".equals(System.getenv("CI_ALL_TOOLS"))
-                || Arrays.stream(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, PROGRAM)));
-    }
-
-    static int freePort() {
-        while (true) {
-            int port = FIRST_PORT + ThreadLocalRandom.current().nextInt(PORTS);
-            try (ServerSocket socket = new ServerSocket()) {
-                socket.bind(new InetSocketAddress("127.0.0.1", port));
-                return port;
-            } catch (BindException e) {
-                continue;
-            } catch (IOException e) {
-                throw new UncheckedIOException(e);
-            }
-        }
     }
 
     /** Returns when it takes commands. */

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.junit.platform.engine.TestExecutionResult;
+import org.junit.platform.engine.reporting.ReportEntry;
 import org.junit.platform.engine.support.descriptor.ClassSource;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
@@ -17,6 +18,9 @@ import org.junit.platform.launcher.TestIdentifier;
  * in ms, CPU time in ms, JVM starts. A JVM runs one class at a time, so all that it and its descendants use is charged to that class.
  */
 public final class CostRecorder implements TestExecutionListener {
+    /** A report entry with this key restarts the measurement of its class, to exclude the wait for a lock. */
+    public static final String RESTART = "rmqtt.cost.restart";
+
     private final Map<TestIdentifier, Sample> started = new ConcurrentHashMap<>();
     private final Path directory;
 
@@ -31,16 +35,23 @@ public final class CostRecorder implements TestExecutionListener {
         this(Path.of("target", "test-costs"));
     }
 
-    CostRecorder(Path directory) {
+    /** Writes to another directory. */
+    public CostRecorder(Path directory) {
         this.directory = directory;
     }
 
     @Override
     public void executionStarted(TestIdentifier test) {
-        // The two segments are the engine and the class.
-        if (test.getUniqueIdObject().getSegments().size() == 2
-                && test.getSource().orElse(null) instanceof ClassSource source) {
+        // A nested class is charged to the class around it.
+        if (started.isEmpty() && test.getSource().orElse(null) instanceof ClassSource source) {
             started.put(test, Sample.take(source.getClassName()));
+        }
+    }
+
+    @Override
+    public void reportingEntryPublished(TestIdentifier test, ReportEntry entry) {
+        if (entry.getKeyValuePairs().containsKey(RESTART)) {
+            started.computeIfPresent(test, (key, sample) -> Sample.take(sample.className()));
         }
     }
 

@@ -27,7 +27,8 @@ final class CpuTime {
 
     private static long millis(ProcessHandle process) {
         try {
-            return parseStat(Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1));
+            return parseStat(
+                    Files.readString(Path.of("/proc/" + process.pid() + "/stat"), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             return process.info().totalCpuDuration().orElse(Duration.ZERO).toMillis();
         }
@@ -37,6 +38,8 @@ final class CpuTime {
         // The command name may contain spaces and parentheses.
         String[] fields = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         return MILLIS_PER_TICK
-                * Arrays.stream(fields, UTIME, UTIME + 4).mapToLong(Long::parseLong).sum();
+                * Arrays.stream(fields, UTIME, UTIME + 4)
+                        .mapToLong(Long::parseLong)
+                        .sum();
     }
 }

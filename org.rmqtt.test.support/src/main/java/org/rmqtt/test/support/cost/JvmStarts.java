@@ -16,7 +16,8 @@ final class JvmStarts {
     private static final AtomicInteger COUNT = new AtomicInteger();
 
     static {
-        String temporary = System.getProperty("os.name").equals("Linux") ? "/tmp" : System.getProperty("java.io.tmpdir");
+        String temporary =
+                System.getProperty("os.name").equals("Linux") ? "/tmp" : System.getProperty("java.io.tmpdir");
         Path directory = Path.of(temporary, "hsperfdata_" + System.getProperty("user.name"));
         try {
             WatchService watcher = directory.getFileSystem().newWatchService();
