@@ -8,10 +8,6 @@ permissions:
 
 jobs:
   test:
-    runs-on: ubuntu-24.04
-    timeout-minutes: 150
-    # Debian with cargo. The tests create network namespaces and mount small file systems.
-    container: {image: "rust:bookworm", options: --privileged --init}
     strategy:
       fail-fast: false
       matrix:
@@ -19,15 +15,10 @@ jobs:
           - {script: run, java: 17}
           - {script: run, java: 25}
           - {script: platforms, java: 25}
-    steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-java@v5
-        with: {distribution: temurin, java-version: "${{ matrix.java }}", cache: maven}
-      - uses: actions/setup-node@v5
-        with: {node-version: 20}
-      - uses: mamba-org/setup-micromamba@v2
-        with: {init-shell: none}
-      - run: .ci/${{ matrix.script }}
+    uses: ./.github/workflows/script.yml
+    with:
+      script: ${{ matrix.script }}
+      java: ${{ matrix.java }}
 
   start:
     strategy:

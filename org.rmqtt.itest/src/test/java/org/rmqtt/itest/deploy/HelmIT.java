@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -86,13 +87,11 @@ class HelmIT {
 
     @Test
     void theWorkflowsPassActionlint() throws Exception {
-        Path workflows = BrokerProcess.root().resolve(".github/workflows");
-        assertThat(Tools.run(
-                        directory,
-                        command("actionlint").get(0),
-                        workflows.resolve("ci.yml").toString(),
-                        workflows.resolve("release.yml").toString()))
-                .isEmpty();
+        List<String> line = new ArrayList<>(List.of(command("actionlint").get(0)));
+        try (Stream<Path> workflows = Files.list(BrokerProcess.root().resolve(".github/workflows"))) {
+            workflows.forEach(file -> line.add(file.toString()));
+        }
+        assertThat(Tools.run(directory, line.toArray(String[]::new))).isEmpty();
     }
 
     @Test

@@ -1,0 +1,28 @@
+name: Run a script of .ci
+on:
+  workflow_call:
+    inputs:
+      script: {type: string, required: true}
+      java: {type: number, required: true}
+      minutes: {type: number, default: 150}
+permissions:
+  contents: read
+
+jobs:
+  run:
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ inputs.minutes }}
+    # Debian with cargo. The tests create network namespaces and mount small file systems.
+    container: {image: "rust:bookworm", options: --privileged --init}
+    steps:
+      # .ci/lint reads the history, as another user than the owner of the checkout.
+      - uses: actions/checkout@v5
+        with: {fetch-depth: 0}
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: actions/setup-java@v5
+        with: {distribution: temurin, java-version: "${{ inputs.java }}", cache: maven}
+      - uses: actions/setup-node@v5
+        with: {node-version: 20}
+      - uses: mamba-org/setup-micromamba@v2
+        with: {init-shell: none}
+      - run: .ci/${{ inputs.script }}

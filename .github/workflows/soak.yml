@@ -1,0 +1,12 @@
+name: Soak
+on:
+  schedule:
+    - cron: "17 2 * * *"
+  workflow_dispatch:
+permissions:
+  contents: read
+
+jobs:
+  soak:
+    uses: ./.github/workflows/script.yml
+    with: {script: soak, java: 25, minutes: 360}
