@@ -39,8 +39,9 @@
     <resolve.phase>none</resolve.phase>
     <!-- .ci/run adds the group long, .ci/soak both -->
     <rmqtt.excluded.groups>long,soak</rmqtt.excluded.groups>
-    <!-- parallel test JVMs in the modules whose tests wait for real servers -->
+    <!-- parallel test JVMs of the end-to-end tests and of the Raft plug-in; .ci/run raises both -->
     <rmqtt.forks>2</rmqtt.forks>
+    <rmqtt.raft.forks>1</rmqtt.raft.forks>
     <!-- detects hangs; a busy host can double the time of the end-to-end tests -->
     <test.timeout.seconds>4200</test.timeout.seconds>
     <!-- of the processes of tests: the optimising compiler would take half of the processor time, for code that ends soon;

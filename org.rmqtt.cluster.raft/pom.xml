@@ -36,7 +36,8 @@
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <configuration><forkCount>${rmqtt.forks}</forkCount></configuration>
+        <configuration><forkCount>${rmqtt.raft.forks}</forkCount>
+          <runOrder>alphabetical</runOrder></configuration>
       </plugin>
     </plugins>
   </build>

@@ -62,9 +62,8 @@
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
           <forkCount>${rmqtt.forks}</forkCount>
-          <!-- a fixed shuffle: in alphabetical order, all forks would start clusters at the same time -->
-          <runOrder>random</runOrder>
-          <runOrderRandomSeed>1</runOrderRandomSeed>
+          <!-- begins with SwapIT, the longest class, and ends with short ones, so that the forks finish together -->
+          <runOrder>reversealphabetical</runOrder>
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>

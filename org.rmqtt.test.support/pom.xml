@@ -11,7 +11,7 @@
   </parent>
   <artifactId>org.rmqtt.test.support</artifactId>
   <name>RMQTT test support</name>
-  <description>What the tests of all modules share: waiting for a condition, and the seed of randomised tests.</description>
+  <description>What the tests of all modules share: waits, seeds, ports, locks and cost records.</description>
 
   <dependencies>
     <dependency><groupId>org.awaitility</groupId><artifactId>awaitility</artifactId><version>${awaitility.version}</version></dependency>

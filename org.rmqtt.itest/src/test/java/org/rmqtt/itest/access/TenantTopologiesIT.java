@@ -135,7 +135,7 @@ class TenantTopologiesIT {
         List<String> files = Certificates.AUTHORITY.files(directory);
         int port = BrokerProcess.freePort();
         String listener = "listener.tls.devices.";
-        try (BrokerProcess broker = BrokerPool.broker()
+        try (BrokerProcess broker = BrokerProcess.in(directory)
                         .key(listener + "addr", "'127.0.0.1:" + port + "'")
                         .key(listener + "allow_anonymous", "true")
                         .key(listener + "cross_certificate", "true")
@@ -144,7 +144,7 @@ class TenantTopologiesIT {
                         .key(listener + "client_ca_certs", files.get(2))
                         .plugin(TENANTS, BY_USER_NAME + "\ncertificate_field = 'O'")
                         .plugin("rmqtt-acl", RULES)
-                        .borrow();
+                        .start();
                 Peer own = of("acme", "c").connect(broker.port());
                 Peer device = Peer.of(5, "device").dial(socket(port, "CN=device,O=acme"));
                 Peer neighbour = Peer.of(5, "c").dial(socket(port, "CN=O\\=acme,O=globex"));
@@ -175,11 +175,11 @@ class TenantTopologiesIT {
     void sparkplugCertificatesStayInTheTenant() throws Exception {
         String birth = "spBv1.0/plant/NBIRTH/edge";
         String certificate = "$sparkplug/certificates/" + birth;
-        try (BrokerProcess broker = BrokerPool.broker()
+        try (BrokerProcess broker = BrokerProcess.in(directory)
                         .plugin(TENANTS, BY_USER_NAME)
                         .plugin("rmqtt-acl", RULES)
                         .plugin("rmqtt-sparkplug", "")
-                        .borrow();
+                        .start();
                 Peer own = of("acme", "c").connect(broker.port());
                 Peer neighbour = of("globex", "c").connect(broker.port())) {
             own.subscribe(certificate, 1);

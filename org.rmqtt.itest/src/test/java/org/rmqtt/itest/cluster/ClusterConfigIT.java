@@ -158,6 +158,7 @@ class ClusterConfigIT {
 
     @Test
     @Order(7)
+    @Tag("soak")
     void snapshotsOfEachCompressionAreRestoredByNodesWithAnother() throws Exception {
         restartWith("zlib", "none", "zstd");
         restartWith("snappy", "lz4", "none");

@@ -48,7 +48,7 @@ class ClusterTroubleIT {
                 .bootTimeout("1s");
         nodes.launch(1);
         String line = nodes.node(1).awaitLine(text -> text.contains("raft_peer_addrs") && text.contains("ERROR"));
-        assertThat(line).contains("twice");
+        assertThat(line).contains("1@127.0.0.1:6004: duplicate node id or address");
     }
 
     @Test
@@ -72,6 +72,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfOneHasASnapshotOfANewerReleaseThenADamagedLog() throws Exception {
         nodes = new ClusterNodes(directory, 1)
                 .key("raft.snapshot_interval", "\"1s\"")
@@ -124,6 +125,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfTwoStandsStillWithoutTheOtherAndGoesOnWithIt() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("health.unavailable_check_interval", "\"200ms\"")
@@ -147,6 +149,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aClusterOfOneGrowsToTwoThoughTheirLinkIsCut() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .overLinks()

@@ -87,6 +87,7 @@ class DiskFullIT {
     }
 
     @Test
+    @Tag("soak")
     void anElectionDoesNotCostANodeWithAFullDiskItsVote() throws Exception {
         nodes = new ClusterNodes(directory, 3)
                 .key("leader_id", "1")

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Traffic;
 
 /** The cluster plug-in is started and stopped in running brokers whose clients stay connected. */
 @Tag("long")
@@ -112,6 +113,7 @@ class RuntimeIT {
             try {
                 while (!done.get()) {
                     publisher.publish("traffic", "" + sent++, 1);
+                    Traffic.pace();
                 }
             } catch (Exception e) {
                 throw new IllegalStateException(e);

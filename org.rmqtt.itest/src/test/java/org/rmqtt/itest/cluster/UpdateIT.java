@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Console;
+import org.rmqtt.itest.fixture.Traffic;
 import org.rmqtt.test.support.load.FailureDetection;
 
 /** The bundles of the cluster are updated in running nodes. */
@@ -79,6 +80,7 @@ class UpdateIT {
                     int sent = 0;
                     while (!done.get()) {
                         publishers.get(i).publish("flow/" + i, "" + sent, 1 + sent++ % 2);
+                        Traffic.pace();
                     }
                     return sent;
                 }))

@@ -6,11 +6,10 @@ import static org.rmqtt.test.support.Await.until;
 import java.time.Duration;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.LockSupport;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Traffic;
 
 /** A stream of numbered QoS 1 messages from a publisher to a persistent subscriber on the same node. */
 final class NumberedTraffic implements AutoCloseable {
@@ -18,10 +17,6 @@ final class NumberedTraffic implements AutoCloseable {
 
     /** The publisher is never further ahead, so a full queue cannot be the reason for a gap. */
     private static final int WINDOW = 10;
-
-    /** Limits the rate, which would otherwise saturate the CPUs while the test waits for a reload. */
-    private static final long PAUSE_NANOS =
-            TimeUnit.MILLISECONDS.toNanos(Integer.getInteger("rmqtt.swap.pause.millis", 10));
 
     private final Semaphore window = new Semaphore(WINDOW);
     private final AtomicInteger received = new AtomicInteger();
@@ -46,7 +41,7 @@ final class NumberedTraffic implements AutoCloseable {
             window.acquire();
             publisher.publish(TOPIC, Integer.toString(acknowledged), 1);
             acknowledged++;
-            LockSupport.parkNanos(PAUSE_NANOS);
+            Traffic.pace();
         }
         return acknowledged;
     }

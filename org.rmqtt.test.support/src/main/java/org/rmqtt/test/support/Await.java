@@ -11,8 +11,8 @@ public final class Await {
     /** Detects hangs only: a passing test never comes near it, however busy the machine is. */
     public static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-    /** The interval grows by a millisecond with each poll, so short waits stay short and long ones leave the CPU free. */
-    private static final int MAX_POLL_MILLIS = 100;
+    /** The interval grows with each poll, so short waits stay short and long ones leave the CPU free. */
+    private static final int MAX_POLL_MILLIS = 250;
 
     private Await() {}
 
@@ -21,7 +21,7 @@ public final class Await {
         return Awaitility.await(what)
                 .atMost(TIMEOUT)
                 .pollDelay(Duration.ZERO)
-                .pollInterval((count, previous) -> Duration.ofMillis(Math.min(count, MAX_POLL_MILLIS)))
+                .pollInterval((count, previous) -> Duration.ofMillis(Math.min((long) count * count, MAX_POLL_MILLIS)))
                 .pollInSameThread()
                 .dontCatchUncaughtExceptions();
     }
