@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Tag;
@@ -47,6 +48,9 @@ class SwapIT {
 
     /** A class loader that only soft references hold is no leak. */
     private static final String CLEARS_SOFT_REFERENCES = "-XX:SoftRefLRUPolicyMSPerMB=0";
+
+    /** Each footprint costs three JVM starts and a full collection. */
+    private static final Duration FOOTPRINT_INTERVAL = Duration.ofSeconds(10);
 
     @TempDir
     Path directory;
@@ -215,7 +219,9 @@ class SwapIT {
             Footprint.jcmd(node, "GC.heap_dump " + HEAP_DUMP);
         }
         // idle threads time out, and Java's HTTP client stops its thread only after it has been collected
-        until("no class loader or thread is left", () -> Footprint.of(node).leaksSince(before), Map::isEmpty);
+        Await.await("no class loader or thread is left")
+                .pollInterval(FOOTPRINT_INTERVAL)
+                .until(() -> Footprint.of(node).leaksSince(before), Map::isEmpty);
         System.out.println(cycles + " cycles, " + messages + " messages, bounded growth: "
                 + Footprint.of(node).growthSince(before));
     }
