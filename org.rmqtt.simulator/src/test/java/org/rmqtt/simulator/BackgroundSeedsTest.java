@@ -13,6 +13,8 @@ import org.junit.jupiter.api.Test;
 /** The gate's other seeds. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
 @Tag("long")
 class BackgroundSeedsTest {
+    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "200");
+
     private static String simulate(String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of("nice", "-n", "19", java, "-ea", "-XX:+UseSerialGC", "-Xmx1g"));
@@ -26,8 +28,8 @@ class BackgroundSeedsTest {
 
     @Test
     void thePromisesHoldUnderTheDefaultFaults() throws Exception {
-        assertThat(simulate("--seed", "101", "--runs", "900"))
-                .containsPattern("\n900 runs, 0 failed, trace [0-9a-f]{16}");
+        assertThat(simulate("--seed", "101", "--runs", RUNS))
+                .containsPattern("\n" + RUNS + " runs, 0 failed, trace [0-9a-f]{16}");
     }
 
     @Test

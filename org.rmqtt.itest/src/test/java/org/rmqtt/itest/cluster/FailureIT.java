@@ -2,6 +2,7 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -13,8 +14,11 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
@@ -25,8 +29,11 @@ import org.rmqtt.test.support.load.FailureDetection;
 /** Nodes that die, leave by plan, stand still and come back, with real clients on the others. The tests share a cluster. */
 @Tag("long")
 @FailureDetection
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class FailureIT {
     private static final int NODES = 3;
+    private static final int BACKLOG = 1600;
+    private static final String PADDING = "-".repeat(10_000);
     private static final int SERVER_UNAVAILABLE = 0x88;
     private static final int IMPLEMENTATION_SPECIFIC = 0x83;
 
@@ -38,6 +45,7 @@ class FailureIT {
     @BeforeAll
     static void start() throws Exception {
         nodes = new ClusterNodes(directory, NODES)
+                .brokerKey("mqtt.max_memory_percent", "5")
                 .key("subscribe_ack", "\"all\"")
                 .startAll();
     }
@@ -306,6 +314,41 @@ class FailureIT {
                 assertThat(other.sessionPresent()).isTrue();
                 assertThat(other.next()).isEqualTo("drain/b=2");
             }
+        }
+    }
+
+    /** Runs last, which saves a restart of the node that it kills. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aBacklogLargerThanTheMemoryBudgetSurvivesAFailoverAndAMove() throws Exception {
+
+        try (Peer peer = Peer.of(5, "waits").resume().connect(nodes.port(1))) {
+            peer.subscribe("data", 2);
+            peer.disconnect();
+        }
+        try (Client publisher = Client.clean("publisher", nodes.port(3))) {
+            List<CompletableFuture<?>> acks = IntStream.range(0, BACKLOG)
+                    .<CompletableFuture<?>>mapToObj(i -> publisher.send("data", i + PADDING, 2, false))
+                    .toList();
+            for (CompletableFuture<?> ack : acks) {
+                ack.get();
+            }
+        }
+        nodes.kill(1);
+        try (Peer peer = Peer.of(5, "waits").resume().connect(nodes.port(2))) {
+            assertThat(peer.sessionPresent()).isTrue();
+            take(peer, 0, BACKLOG / 2);
+            peer.disconnect();
+        }
+        try (Peer peer = Peer.of(5, "waits").resume().connect(nodes.port(3))) {
+            take(peer, BACKLOG / 2, BACKLOG);
+            peer.expectNothing();
+        }
+    }
+
+    private static void take(Peer peer, int from, int to) throws IOException {
+        for (int i = from; i < to; i++) {
+            assertThat(peer.take().text()).isEqualTo(i + PADDING);
         }
     }
 }

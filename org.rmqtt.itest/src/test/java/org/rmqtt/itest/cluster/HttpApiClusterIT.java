@@ -17,8 +17,11 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Api.Answer;
@@ -29,6 +32,7 @@ import org.rmqtt.test.support.Await;
 
 /** The HTTP API of three nodes: what it says of all of them, and what is left when one stands still. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class HttpApiClusterIT {
     private static final String STARTUPS = "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]";
 
@@ -326,5 +330,69 @@ class HttpApiClusterIT {
         assertThat(unloaded.notice()).contains("leaves its cluster");
         new Api(nodes.node(2))
                 .await("/plugins/2/rmqtt-cluster-raft", answer -> answer.text().contains("\"state\":\"STOPPED\""));
+    }
+
+    /** Runs last, because the API requires a token afterwards. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
+
+        for (int node = 1; node <= 3; node++) {
+            Api open = new Api(nodes.node(node));
+            open.await("/brokers/" + node, answer -> answer.status() == 200);
+            assertThat(open.call(
+                                    "PUT",
+                                    "/plugins/" + node + "/rmqtt-http-api/config",
+                                    "{\"http_bearer_token\":\"set-by-api\"}")
+                            .status())
+                    .isEqualTo(200);
+        }
+        Api main = as(nodes.node(1), "set-by-api");
+        String operate = createToken(main, "operate");
+        assertThat(as(nodes.node(3), operate)
+                        .post("/mqtt/publish", "{\"topic\":\"t\"}")
+                        .status())
+                .isEqualTo(200);
+        assertThat(as(nodes.node(3), operate)
+                        .call("PUT", "/nodes/1/drain", null)
+                        .status())
+                .isEqualTo(403);
+
+        nodes.kill(3);
+        main.call("DELETE", "/tokens?name=operate", null);
+        String read = createToken(main, "read");
+        nodes.launch(3);
+        nodes.awaitUp(3);
+        Api reader = as(nodes.node(3), read);
+        reader.await("/tokens/own", answer -> answer.status() == 200);
+        assertThat(as(nodes.node(3), operate).get("/clients").status()).isEqualTo(401);
+        assertThat(new Api(nodes.node(3)).get("/clients").status()).isEqualTo(401);
+        for (JsonElement each : reader.get("").json().getAsJsonArray()) {
+            String method = each.getAsJsonObject().get("method").getAsString();
+            String path = each.getAsJsonObject()
+                    .get("path")
+                    .getAsString()
+                    .replace("/api/v1", "")
+                    .replaceAll("\\{.*?}", "1");
+            if (!method.equals("GET") && !path.equals("/acl/check")
+                    || path.matches("/(tokens|audit|traces/1|.*/config)")) {
+                assertThat(reader.call(method, path, null).status())
+                        .as(method + path)
+                        .isEqualTo(403);
+            }
+        }
+        main.await("/audit", answer -> answer.text().contains("\"node_id\":3,\"token\":\"operate\""));
+        assertThat(main.get("/audit").text() + nodes.node(1).output()).doesNotContain(read, operate, "set-by-api");
+    }
+
+    private static Api as(BrokerProcess broker, String token) {
+        return new Api(broker, "Authorization", "Bearer " + token);
+    }
+
+    private static String createToken(Api api, String scope) throws Exception {
+        return api.post("/tokens", "{\"name\":\"%s\",\"scope\":\"%1$s\",\"duration\":\"1d\"}".formatted(scope))
+                .object()
+                .get("token")
+                .getAsString();
     }
 }

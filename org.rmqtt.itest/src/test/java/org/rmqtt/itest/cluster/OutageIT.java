@@ -14,7 +14,6 @@ import org.rmqtt.itest.fixture.RawClient;
 /** What clients meet at a node whose cluster plug-in cannot work. */
 @Tag("long")
 class OutageIT {
-    private static final int SERVER_SHUTTING_DOWN = 0x8B;
     private static final int SERVER_UNAVAILABLE = 0x88;
 
     @TempDir
@@ -52,6 +51,7 @@ class OutageIT {
     }
 
     @Test
+    @Tag("soak")
     void aNodeWithoutAQuorumGoesOnAloneWhenThePlugInStops() throws Exception {
         nodes = new ClusterNodes(directory, 2)
                 .key("try_lock_timeout", "\"50ms\"")
@@ -66,31 +66,6 @@ class OutageIT {
             assertThat(client.next()).isEqualTo("alone/t=1");
             assertThat(client.stayedConnected()).isTrue();
             assertThat(nodes.node(1).output()).doesNotContain("Leaving the cluster gracefully timed out");
-        }
-    }
-
-    @Test
-    void aNodeThatDrainsWhenThePlugInStopsSendsItsClientsElsewhere() throws Exception {
-        nodes = new ClusterNodes(directory, 3).key("on_stop", "\"drain\"").startAll();
-        try (Client subscriber = Client.durable("drained", nodes.port(1));
-                Client publisher = Client.clean("publisher", nodes.port(2))) {
-            subscriber.subscribe("t", 1);
-            nodes.mark(1);
-            nodes.stopPlugin(1);
-            subscriber.awaitDisconnected();
-            nodes.await(1, "continues in standalone mode");
-            publisher.publish("t", "meanwhile", 1);
-            try (RawClient refused = new RawClient(nodes.port(1))) {
-                refused.send(0x10, RawClient.connectBody5("early", true));
-                refused.expectConnAck(SERVER_SHUTTING_DOWN);
-            }
-        }
-        nodes.mark(1);
-        nodes.startPlugin(1);
-        nodes.awaitMember(1);
-        try (Client back = Client.durable("drained", nodes.port(1))) {
-            assertThat(back.sessionPresent()).isTrue();
-            assertThat(back.next()).isEqualTo("t=meanwhile");
         }
     }
 }

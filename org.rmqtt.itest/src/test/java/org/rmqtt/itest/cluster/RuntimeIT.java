@@ -9,16 +9,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.RawClient;
 import org.rmqtt.itest.fixture.Traffic;
 
 /** The cluster plug-in is started and stopped in running brokers whose clients stay connected. */
 @Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class RuntimeIT {
+    private static final int SERVER_SHUTTING_DOWN = 0x8B;
     private static final int CYCLES = Integer.getInteger("rmqtt.cluster.cycles", 3);
 
     @TempDir
@@ -152,6 +158,35 @@ class RuntimeIT {
         older.close();
         for (int i = 1; i <= 3; i++) {
             leave(i);
+        }
+    }
+
+    /** Runs last, because it changes {@code on_stop} and leaves the nodes clustered. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aNodeThatDrainsWhenThePlugInStopsSendsItsClientsElsewhere() throws Exception {
+        nodes.change(1, "on_stop", "\"drain\"");
+        nodes.await(1, "Configuration reloaded after a file change");
+        join(1, 2, 3);
+        try (Client subscriber = Client.durable("drained", nodes.port(1));
+                Client publisher = Client.clean("publisher", nodes.port(2))) {
+            subscriber.subscribe("t", 1);
+            nodes.mark(1);
+            nodes.stopPlugin(1);
+            subscriber.awaitDisconnected();
+            nodes.await(1, "continues in standalone mode");
+            publisher.publish("t", "meanwhile", 1);
+            try (RawClient refused = new RawClient(nodes.port(1))) {
+                refused.send(0x10, RawClient.connectBody5("early", true));
+                refused.expectConnAck(SERVER_SHUTTING_DOWN);
+            }
+        }
+        nodes.mark(1);
+        nodes.startPlugin(1);
+        nodes.awaitMember(1);
+        try (Client back = Client.durable("drained", nodes.port(1))) {
+            assertThat(back.sessionPresent()).isTrue();
+            assertThat(back.next()).isEqualTo("t=meanwhile");
         }
     }
 }

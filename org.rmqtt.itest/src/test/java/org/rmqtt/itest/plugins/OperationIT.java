@@ -2,7 +2,6 @@ package org.rmqtt.itest.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
@@ -27,83 +26,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
-import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.HookServer;
 import org.rmqtt.itest.fixture.Peer;
 
-/** Tokens, alarms, traces and downloads through the API. */
+/** Alarms, traces and downloads through the API. */
 @Tag("long")
 class OperationIT {
     @TempDir
     Path directory;
 
-    private static Api as(BrokerProcess broker, String token) {
-        return new Api(broker, "Authorization", "Bearer " + token);
-    }
-
-    private static String create(Api api, String scope) throws Exception {
-        return api.post("/tokens", json("{'name':'%s','scope':'%1$s','duration':'1d'}".formatted(scope)))
-                .object()
-                .get("token")
-                .getAsString();
-    }
-
     private static String json(String text) {
         return text.replace('\'', '"');
-    }
-
-    @Test
-    void tokensHaveScopesAndReachANodeThatWasAway() throws Exception {
-        try (ClusterNodes nodes = new ClusterNodes(directory, 3)
-                .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api']")
-                .startAll()) {
-            for (int node = 1; node <= 3; node++) {
-                Api open = new Api(nodes.node(node));
-                open.await("/brokers/" + node, answer -> answer.status() == 200);
-                assertThat(open.call(
-                                        "PUT",
-                                        "/plugins/" + node + "/rmqtt-http-api/config",
-                                        json("{'http_bearer_token':'set-by-api'}"))
-                                .status())
-                        .isEqualTo(200);
-            }
-            Api main = as(nodes.node(1), "set-by-api");
-            String operate = create(main, "operate");
-            assertThat(as(nodes.node(3), operate)
-                            .post("/mqtt/publish", json("{'topic':'t'}"))
-                            .status())
-                    .isEqualTo(200);
-            assertThat(as(nodes.node(3), operate)
-                            .call("PUT", "/nodes/1/drain", null)
-                            .status())
-                    .isEqualTo(403);
-
-            nodes.kill(3);
-            main.call("DELETE", "/tokens?name=operate", null);
-            String read = create(main, "read");
-            nodes.launch(3);
-            nodes.awaitUp(3);
-            Api reader = as(nodes.node(3), read);
-            reader.await("/tokens/own", answer -> answer.status() == 200);
-            assertThat(as(nodes.node(3), operate).get("/clients").status()).isEqualTo(401);
-            assertThat(new Api(nodes.node(3)).get("/clients").status()).isEqualTo(401);
-            for (JsonElement each : reader.get("").json().getAsJsonArray()) {
-                String method = each.getAsJsonObject().get("method").getAsString();
-                String path = each.getAsJsonObject()
-                        .get("path")
-                        .getAsString()
-                        .replace("/api/v1", "")
-                        .replaceAll("\\{.*?}", "1");
-                if (!method.equals("GET") && !path.equals("/acl/check")
-                        || path.matches("/(tokens|audit|traces/1|.*/config)")) {
-                    assertThat(reader.call(method, path, null).status())
-                            .as(method + path)
-                            .isEqualTo(403);
-                }
-            }
-            main.await("/audit", answer -> answer.text().contains(json("'node_id':3,'token':'operate'")));
-            assertThat(main.get("/audit").text() + nodes.node(1).output()).doesNotContain(read, operate, "set-by-api");
-        }
     }
 
     @Test

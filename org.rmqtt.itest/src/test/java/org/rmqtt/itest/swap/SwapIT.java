@@ -172,6 +172,7 @@ class SwapIT {
     }
 
     @Test
+    @Tag("soak")
     void theRaftPluginIsSwappedInAClusterOfThree() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)
                         .withoutFailureDetection()
