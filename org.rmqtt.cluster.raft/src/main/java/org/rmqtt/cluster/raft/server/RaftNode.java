@@ -374,6 +374,21 @@ public final class RaftNode implements AutoCloseable {
                 .build());
     }
 
+    /**
+     * Replaces the channel to the leader if a request has failed for lack of a connection. Ratis does that only for a leader's channels. After
+     * a peer's outage, a follower's channel to it would stay in gRPC's reconnect backoff for up to two minutes. May block.
+     */
+    void reconnectToLeader(Throwable failure) {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        // Ratis' bundle does not export its gRPC classes; the message of their exceptions has the status code.
+        if (leader != null
+                && !leader.equals(self)
+                && isAlive()
+                && Causes.text(failure).contains("UNAVAILABLE")) {
+            server.getServerRpc().handleException(leader, new IOException(failure), true);
+        }
+    }
+
     /** Changes the members as the leader, provided that they are still the expected ones. */
     public CompletableFuture<RaftClientReply> configure(Collection<Peer> expected, Collection<Peer> wanted)
             throws IOException {

@@ -2,6 +2,7 @@ package org.rmqtt.cluster.raft.server;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -61,9 +62,17 @@ public final class ReadIndex {
             return;
         }
         try {
-            executor.schedule(() -> attempt(result, end), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            executor.schedule(() -> retry(result, end, why), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (java.util.concurrent.RejectedExecutionException e) {
             result.completeExceptionally(e);
+        }
+    }
+
+    private void retry(CompletableFuture<Void> result, long end, Throwable failure) {
+        try {
+            Optional.ofNullable(node.get()).ifPresent(current -> current.reconnectToLeader(failure));
+        } finally {
+            attempt(result, end);
         }
     }
 }
