@@ -10,7 +10,9 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -76,7 +78,15 @@ public final class StateReplica implements StateMachine, StateLog {
 
     private record Answer(CommandCodec.Entry entry, CommandReply reply) {}
 
-    private record Pending(Command command, byte[] bytes, ReplyHandler reply, int tries) {}
+    private record Pending(Command command, byte[] bytes, ReplyHandler reply, int tries, boolean mayResend) {
+        Pending retried() {
+            return new Pending(command, bytes, reply, tries + 1, mayResend);
+        }
+
+        Pending withoutResend() {
+            return new Pending(command, bytes, reply, tries, false);
+        }
+    }
 
     /** Is told of what no observer can see. Called by the applier. */
     public interface Watcher {
@@ -258,7 +268,7 @@ public final class StateReplica implements StateMachine, StateLog {
     @Override
     public void restore(InputStream in) throws IOException {
         BrokerState restored = BrokerState.read(in, NOBODY);
-        List<Pending> lost;
+        List<Pending> lost = new ArrayList<>();
 
         synchronized (lock) {
             bookmark.set("");
@@ -270,16 +280,20 @@ public final class StateReplica implements StateMachine, StateLog {
             if (watcher != null) {
                 watcher.replaced(before, restored);
             }
-            lost = pending.keySet().stream()
-                    .sorted()
-                    .map(pending::remove)
-                    .filter(Objects::nonNull)
-                    .toList();
+            new TreeMap<>(pending).forEach((number, waiting) -> {
+                if (waiting.command() instanceof Command.Claim claim
+                        && restored.isUp(claim.origin())
+                        && restored.grantOf(claim) == null) {
+                    awaitAfterSnapshot(number);
+                } else {
+                    Optional.ofNullable(pending.remove(number)).ifPresent(lost::add);
+                }
+            });
         }
         // what was applied inside the snapshot has no reply here, and is submitted again
         for (Pending waiting : lost) {
             if (waiting.command() instanceof Command.Claim claim) {
-                // except a claim, which must not be applied twice; if it is still to come, it is an orphan then
+                // except a claim, which must not be applied twice
                 waiting.reply()
                         .onReply(Objects.requireNonNullElse(
                                 restored.grantOf(claim), new CommandReply.Refused(Reason.UNAVAILABLE)));
@@ -287,6 +301,15 @@ public final class StateReplica implements StateMachine, StateLog {
                 submit(waiting.command(), waiting.reply());
             }
         }
+    }
+
+    /**
+     * A claim that a snapshot does not show usually follows it in the log. But it may also have been applied and superseded inside the
+     * snapshot: then it gets no reply, and must not be applied again.
+     */
+    private void awaitAfterSnapshot(long number) {
+        pending.computeIfPresent(number, (key, claim) -> claim.withoutResend());
+        env.schedule(() -> fail(number, Failure.UNAVAILABLE), CATCH_UP_MILLIS);
     }
 
     /** A back-up has no queues: its sessions are to continue with their subscriptions, and not to be ended as lost. */
@@ -355,7 +378,9 @@ public final class StateReplica implements StateMachine, StateLog {
     public void submit(Command command, ReplyHandler reply) {
         long number = submits.incrementAndGet();
         byte[] bytes = CommandCodec.encode(new CommandCodec.Entry(command, instance, number));
-        pending.put(number, new Pending(command, bytes, reply, 1));
+        // the next leader judges by its own contact with that node
+        boolean mayResend = !(command instanceof Command.NodeDown);
+        pending.put(number, new Pending(command, bytes, reply, 1, mayResend));
         send(number, bytes);
     }
 
@@ -373,10 +398,8 @@ public final class StateReplica implements StateMachine, StateLog {
         if (failed == null) {
             return;
         }
-        // who leads later has heard of that node itself, and judges by that
-        boolean isOutdated = failed.command() instanceof Command.NodeDown;
-        if (failure == Failure.UNKNOWN && failed.tries() < MAX_TRIES && !isOutdated) {
-            pending.put(number, new Pending(failed.command(), failed.bytes(), failed.reply(), failed.tries() + 1));
+        if (failure == Failure.UNKNOWN && failed.tries() < MAX_TRIES && failed.mayResend()) {
+            pending.put(number, failed.retried());
             if (failed.command() instanceof Command.Claim) {
                 resendClaim(number, failed.bytes());
             } else {
@@ -408,10 +431,11 @@ public final class StateReplica implements StateMachine, StateLog {
                         false,
                         CATCH_UP_MILLIS)
                 .thenAccept(isCaughtUp -> {
-                    if (!isCaughtUp) {
-                        fail(number, Failure.UNAVAILABLE);
-                    } else if (pending.containsKey(number)) {
+                    Pending claim = pending.get(number);
+                    if (isCaughtUp && claim != null && claim.mayResend()) {
                         send(number, bytes);
+                    } else {
+                        fail(number, Failure.UNAVAILABLE);
                     }
                 });
     }

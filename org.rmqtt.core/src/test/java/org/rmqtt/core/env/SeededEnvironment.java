@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import org.rmqtt.core.loop.SystemEnvironment;
 
 /** The real threads and monotonic clock, with seeded randomness and a wall clock that the test controls. */
-public final class SeededEnvironment implements Environment {
+public class SeededEnvironment implements Environment {
     private final Environment system = SystemEnvironment.INSTANCE;
     private final Random random;
     private final LongSupplier wallClock;
