@@ -18,7 +18,7 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 
 /**
- * Ratis on gRPC, with six differences.
+ * Ratis on gRPC, with these differences.
  *
  * <ul>
  *   <li>A follower that has all entries is told at once, by an append without entries (Raft §5.3), that the last one is
@@ -30,6 +30,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>A server takes only what is meant for it, not for another one that was at its address ({@link OwnRequests}).
  *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
  *   <li>A listener that has joined counts as caught up ({@link JoinedListeners}).
+ *   <li>A joining peer that already has all entries counts as caught up.
  * </ul>
  *
  * <p>Its name is the value of {@code raft.rpc.type}; {@code raft.server.log.log-metadata.enabled} is to be false then.
@@ -115,6 +116,20 @@ public final class PromptGrpc implements RpcType {
                     && getHeartbeatWaitTimeMs() > 0;
         }
 
+        /**
+         * Ratis learns the match index only from an append with entries. A joining peer that got all entries in an earlier attempt is sent
+         * none, and would wait for the next write. What both servers have committed is identical (Raft §5.4.3).
+         */
+        private void matchCommittedEntries() {
+            FollowerInfo follower = getFollower();
+            if (getLeaderState().isFollowerBootstrapping(follower)
+                    && !hasAppendEntries()
+                    && !hasPendingDataRequests()) {
+                follower.updateMatchIndex(
+                        Math.min(follower.getCommitIndex(), getRaftLog().getLastCommittedIndex()));
+            }
+        }
+
         @Override
         public long getWaitTimeMs() {
             return waitsForMore() ? getHeartbeatWaitTimeMs() : super.getWaitTimeMs();
@@ -124,6 +139,7 @@ public final class PromptGrpc implements RpcType {
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             JoinedListeners.markCaughtUp(getServer(), getFollower());
+            matchCommittedEntries();
             if (!heartbeat && waitsForMore()) {
                 return null;
             }
