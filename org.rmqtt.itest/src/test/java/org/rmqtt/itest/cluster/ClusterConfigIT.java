@@ -2,6 +2,7 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.test.support.Await;
 
 /** The file of the cluster plug-in is edited while three nodes run as one cluster, over mutual TLS and with a secret. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -35,7 +37,7 @@ class ClusterConfigIT {
 
     @BeforeAll
     static void start() throws Exception {
-        nodes = new ClusterNodes(directory, 3).key("secret", "\"hush-hush\"").key("node_down_timeout", "\"15s\"");
+        nodes = new ClusterNodes(directory, 3).key("secret", "\"hush-hush\"").withoutFailureDetection();
         for (int node = 1; node <= 3; node++) {
             useTls(node, Certificates.AUTHORITY.files(directory.resolve("pem" + node)));
         }
@@ -141,6 +143,17 @@ class ClusterConfigIT {
         nodes.awaitAll(1, "connection rejected", word);
         nodes.awaitAll(3, "connection rejected", word);
         nodes.change(3, key, good);
+        awaitRecovery();
+    }
+
+    /** A node that cannot reach the leader refuses clients until the corrected file is in force. */
+    private static void awaitRecovery() {
+        for (int node = 1; node <= 3; node++) {
+            int port = nodes.port(node);
+            Await.await("node " + node + " accepts clients")
+                    .ignoreExceptionsMatching(e -> e.getCause() instanceof Mqtt5ConnAckException)
+                    .untilAsserted(() -> Client.clean("recovered" + port, port).close());
+        }
     }
 
     @Test
@@ -154,6 +167,7 @@ class ClusterConfigIT {
         nodes.awaitAll(3, "node 1", "TLS handshake failed", "tls.trusted");
         useTls(3, Certificates.AUTHORITY.files(directory.resolve("pem3")));
         nodes.writePluginFile(3, 3);
+        awaitRecovery();
     }
 
     @Test

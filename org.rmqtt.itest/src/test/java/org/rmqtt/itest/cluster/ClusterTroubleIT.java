@@ -17,7 +17,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
@@ -198,7 +197,7 @@ class ClusterTroubleIT {
                 .key("leader_id", "1")
                 .brokerKey("plugins.default_startups", "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]")
                 .startAll();
-        new Api(nodes.node(2)).await("/cluster", answer -> answer.text().split("\"leader_id\":1,", -1).length == 4);
+        nodes.awaitLeader(1);
         try (Client one = Client.clean("cut-one", nodes.port(1));
                 Client stranded = Client.durable("cut-stranded", nodes.port(1));
                 Client two = Client.durable("cut-two", nodes.port(2));

@@ -34,7 +34,11 @@ class LinkIT {
                 .overLinks()
                 .key("subscribe_ack", "\"all\"")
                 .key("node_down_timeout", "\"15s\"")
+                // the tests isolate node 3; an isolated leader would block every CONNECT until it steps down
+                .key("leader_id", "1")
+                .brokerKey("plugins.default_startups", "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]")
                 .startAll();
+        nodes.awaitLeader(1);
     }
 
     @AfterAll
