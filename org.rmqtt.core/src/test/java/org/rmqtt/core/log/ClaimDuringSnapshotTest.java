@@ -139,7 +139,7 @@ class ClaimDuringSnapshotTest {
 
         @Override
         public LogStatus status() {
-            throw new UnsupportedOperationException();
+            throw new AssertionError("a replica only submits commands and waits for barriers");
         }
 
         @Override
@@ -147,7 +147,7 @@ class ClaimDuringSnapshotTest {
 
         @Override
         public CompletionStage<Void> stepDown() {
-            throw new UnsupportedOperationException();
+            throw new AssertionError("a replica only submits commands and waits for barriers");
         }
     }
 }

@@ -2,7 +2,6 @@ package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.hivemq.client.mqtt.mqtt5.exceptions.Mqtt5ConnAckException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,7 +20,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.test.support.Await;
 
 /** The file of the cluster plug-in is edited while three nodes run as one cluster, over mutual TLS and with a secret. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -149,10 +147,7 @@ class ClusterConfigIT {
     /** A node that cannot reach the leader refuses clients until the corrected file is in force. */
     private static void awaitRecovery() {
         for (int node = 1; node <= 3; node++) {
-            int port = nodes.port(node);
-            Await.await("node " + node + " accepts clients")
-                    .ignoreExceptionsMatching(e -> e.getCause() instanceof Mqtt5ConnAckException)
-                    .untilAsserted(() -> Client.clean("recovered" + port, port).close());
+            Client.onceTaken("recovered" + node, nodes.port(node)).close();
         }
     }
 
