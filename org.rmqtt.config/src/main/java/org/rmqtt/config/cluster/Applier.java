@@ -29,6 +29,9 @@ final class Applier {
     private Map<String, Receipt> receipts;
 
     private final Map<String, Seen> seen = new HashMap<>();
+    /** The values of each scope when the node started. */
+    private final Map<String, Map<String, String>> initial = new HashMap<>();
+
     private final Map<String, String> failures = new ConcurrentSkipListMap<>();
     private boolean isUnsaved;
 
@@ -66,6 +69,7 @@ final class Applier {
     boolean apply(ConfigScope scope, long version, Map<String, Entry> entries) {
         boolean isStart = !seen.containsKey(scope.name());
         Map<String, String> local = scope.values();
+        initial.computeIfAbsent(scope.name(), name -> new HashMap<>(local));
         Map<String, Entry> due = new TreeMap<>();
         entries.forEach((key, entry) -> {
             String path = scope.name() + "/" + key;
@@ -116,12 +120,13 @@ final class Applier {
             String path = scope.name() + "/" + key;
             Receipt before = receipts.get(path);
             long replaced = Canonical.digest(local.get(key));
-            remember(
-                    path,
-                    new Receipt(
-                            stamp(entry),
-                            Canonical.digest(entry.value()),
-                            before != null && before.applied == replaced ? before.original : replaced));
+            long applied = Canonical.digest(entry.value());
+            // a change in this node's web console is in force here before the cluster commits it
+            long original = replaced == applied
+                    ? Canonical.digest(initial.get(scope.name()).get(key))
+                    : replaced;
+            boolean isFollowUp = before != null && before.applied == replaced;
+            remember(path, new Receipt(stamp(entry), applied, isFollowUp ? before.original : original));
             failures.remove(path);
         });
         LOG.info(

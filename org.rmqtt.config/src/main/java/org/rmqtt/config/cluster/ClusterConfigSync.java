@@ -185,7 +185,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
             return;
         }
         long version = log.version();
-        if (version > 0 && (retries || !scopes().stream().allMatch(scope -> applier.isCurrent(scope, version)))) {
+        if (retries || !scopes().stream().allMatch(scope -> applier.isCurrent(scope, version))) {
             Map<String, Entry> entries = log.entries();
             applier.retain(entries.keySet());
             builtIn.forEach(scope -> apply(scope, version, entries));

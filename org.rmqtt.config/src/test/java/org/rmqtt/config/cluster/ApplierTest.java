@@ -96,4 +96,16 @@ class ApplierTest {
         assertThat(scope.values).containsEntry("a", "cluster");
         assertThat(applier.failures()).isEmpty();
     }
+
+    @Test
+    void aChangeInThisNodesConsoleSurvivesAResetFile() {
+        for (String value : new String[] {"first", "second"}) {
+            scope.values.put("a", value);
+            applier.apply(scope, version, entries);
+            commit("a", value);
+        }
+        scope.values.put("a", "shipped");
+        restart();
+        assertThat(scope.values).containsEntry("a", "second");
+    }
 }
