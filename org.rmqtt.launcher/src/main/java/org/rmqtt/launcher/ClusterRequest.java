@@ -22,12 +22,24 @@ record ClusterRequest(String verb, String argument) implements ToolRequest {
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException, InterruptedException {
-        String number = UUID.randomUUID().toString();
+        boolean isRunning = DataLock.isHeld(dataDir);
+        if (!isRunning && !(verb.equals("restore") && Files.isDirectory(dataDir))) {
+            throw new IOException(
+                    "no node is running on the data directory " + dataDir + "; select one with --data-dir");
+        }
+        if (!isRunning) {
+            requireRestorable(dataDir);
+        }
+        String number = isRunning ? UUID.randomUUID().toString() : "at-start";
         Path file = dataDir.resolve("cluster.request");
         Path answer = dataDir.resolve("cluster.answer");
         Path written = dataDir.resolve("cluster.request." + number);
         Files.write(written, List.of(number, verb, argument));
         Files.move(written, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
+        if (!isRunning) {
+            out.println("rmqttd: the node restores " + argument + " when it starts; its log shows the result");
+            return 0;
+        }
         long start = System.nanoTime();
         boolean taken = false;
         while (true) {
@@ -49,6 +61,17 @@ record ClusterRequest(String verb, String argument) implements ToolRequest {
                         + " s; see its log");
                 return 1;
             }
+        }
+    }
+
+    private void requireRestorable(Path dataDir) throws IOException {
+        for (String file : List.of(argument, argument + ".md5")) {
+            if (!Files.isReadable(Path.of(file))) {
+                throw new IOException("the backup file " + file + " does not exist or is not readable");
+            }
+        }
+        if (Files.isDirectory(dataDir.resolve("raft/log"))) {
+            throw new IOException("this node already has a Raft log; empty " + dataDir.resolve("raft") + " first");
         }
     }
 }

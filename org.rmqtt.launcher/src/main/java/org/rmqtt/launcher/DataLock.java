@@ -2,6 +2,7 @@ package org.rmqtt.launcher;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.rmqtt.launcher.lock.FolderLock;
 
@@ -27,6 +28,18 @@ final class DataLock {
                     "rmqttd: " + text(dataDir, e) + "; waiting up to " + patienceMillis / 1000 + " s for it to exit");
             await(dataDir, patienceMillis);
         }
+    }
+
+    /** Whether a node is running on the directory. */
+    static boolean isHeld(Path dataDir) throws IOException {
+        if (!Files.notExists(dataDir.resolve(FILE))) {
+            try {
+                awaitRelease(dataDir, 0);
+            } catch (FolderLock.InUseException e) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** Waits until the node that has the directory has exited. */

@@ -1,6 +1,9 @@
 package org.rmqtt.launcher;
 
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
@@ -27,18 +30,28 @@ public final class Main {
         }
         try {
             if (options.request() != null) {
-                Path data = options.request().needsNode()
-                        ? NodeDirectories.of(options).dataDir()
-                        : null;
+                Path data = options.request().needsNode() ? NodeDirectories.dataDirOfNode(options) : null;
                 System.exit(options.request().send(data, System.out, System.err));
             }
             run(options);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (IOException | BundleException | InvalidSyntaxException | IllegalArgumentException e) {
-            System.err.println("rmqttd: " + e.getMessage());
+            System.err.println("rmqttd: " + describe(e));
             System.exit(options.request() == null ? 1 : options.request().failure());
         }
+    }
+
+    /** The message of these exceptions is only a path. */
+    private static String describe(Exception e) {
+        if (e instanceof NoSuchFileException) {
+            return e.getMessage() + ": no such file or directory";
+        } else if (e instanceof AccessDeniedException) {
+            return e.getMessage() + ": permission denied";
+        }
+        return e instanceof FileAlreadyExistsException
+                ? e.getMessage() + ": a file of this name exists"
+                : e.getMessage();
     }
 
     private static void run(CommandLineOptions options) throws IOException, BundleException, InvalidSyntaxException {

@@ -38,6 +38,19 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
                 config, data.toAbsolutePath().normalize(), plugins == null ? null : plugins.toAbsolutePath());
     }
 
+    /** The data directory that a command addresses. In the image and the Debian package, the default is that of the service. */
+    static Path dataDirOfNode(CommandLineOptions options) throws IOException {
+        Path data = of(options).dataDir();
+        Path home = Path.of(System.getProperty("rmqtt.home", ".")).toAbsolutePath();
+        Path service = home.resolve("../../var/lib/rmqtt/data").normalize();
+        boolean isDefault = options.dataDir() == null
+                && options.configFile() == null
+                && options.overrides().isEmpty();
+        return isDefault && home.endsWith("opt/rmqtt") && !Files.exists(data) && !Files.notExists(service)
+                ? service
+                : data;
+    }
+
     private static Path find() {
         String home = System.getProperty("rmqtt.home", ".");
         List<Path> places = List.of(

@@ -134,7 +134,22 @@ final class Workload {
         if (isActive && dice.oneIn(50)) {
             race();
         }
+        if (isActive && dice.oneIn(40)) {
+            connectImpatiently();
+        }
         scheduler.afterMillis(TICK_MILLIS, this::tick);
+    }
+
+    /** A client gives up on a CONNECT with Clean Session, preferably at a paused node, and then starts a persistent session. */
+    private void connectImpatiently() {
+        SimClient first = new SimClient(cluster, "impatient" + scheduler.millis(), true);
+        first.connect(cluster.nodes().stream()
+                .filter(node -> node.process() != null && !node.process().isRunning())
+                .findFirst()
+                .orElse(dice.pick(cluster.nodes())));
+        int patienceMillis = dice.between(1, 2000);
+        scheduler.afterMillis(patienceMillis, first::close);
+        scheduler.afterMillis(patienceMillis + TICK_MILLIS, () -> add(first.id(), false));
     }
 
     private void race() {

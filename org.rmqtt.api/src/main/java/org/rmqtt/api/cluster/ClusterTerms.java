@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param replicas how many nodes store each persistent session
  * @param minReplicas how many of them must have synced a message before it is acknowledged
  * @param drainsOnStop whether clients are sent to other nodes when the plug-in is stopped
+ * @param stopGrace how long a node stays a member after the bundle of its listed plug-in has been stopped
  */
 public record ClusterTerms(
         Duration downTimeout,
@@ -28,7 +29,8 @@ public record ClusterTerms(
         int framesUnderWay,
         int replicas,
         int minReplicas,
-        boolean drainsOnStop) {
+        boolean drainsOnStop,
+        Duration stopGrace) {
     /** The {@code Readiness} service of that plug-in has this property: the core asks it why there is no log. */
     public static final String READINESS = "rmqtt.cluster.log";
 
@@ -52,5 +54,31 @@ public record ClusterTerms(
                 2,
                 2,
                 false);
+    }
+
+    /** Without a grace period. */
+    public ClusterTerms(
+            Duration downTimeout,
+            boolean closesOnIsolation,
+            boolean subscribeWaitsForAll,
+            Duration subscribeLimit,
+            Duration handoverLimit,
+            int batchSize,
+            int framesUnderWay,
+            int replicas,
+            int minReplicas,
+            boolean drainsOnStop) {
+        this(
+                downTimeout,
+                closesOnIsolation,
+                subscribeWaitsForAll,
+                subscribeLimit,
+                handoverLimit,
+                batchSize,
+                framesUnderWay,
+                replicas,
+                minReplicas,
+                drainsOnStop,
+                Duration.ZERO);
     }
 }

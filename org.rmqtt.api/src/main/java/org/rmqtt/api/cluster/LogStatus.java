@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param clusterId the identity that the cluster got when it was formed, or an empty string before
  * @param state one word: {@code forming}, {@code joining}, {@code follower}, {@code candidate}, {@code leader}, {@code
- *     down}
+ *     restarting}, {@code down}
  * @param reason why it is not working, or an empty string
  * @param leaderId the node that leads, or 0
  * @param term the Raft term
@@ -27,6 +27,9 @@ public record LogStatus(
         List<Member> members,
         Map<Long, Long> silentMillis,
         Map<String, Long> figures) {
+    /** The state during a planned restart of the server. */
+    public static final String RESTARTING = "restarting";
+
     /** The collections are copied. */
     public LogStatus {
         members = List.copyOf(members);
@@ -51,6 +54,11 @@ public record LogStatus(
     /** Whether a node is a member that does not count towards the quorum. */
     public boolean isNonVoter(long nodeId) {
         return members.stream().anyMatch(member -> member.nodeId() == nodeId && !member.voting());
+    }
+
+    /** Whether the server is restarting as planned; other nodes then do not declare this one down. */
+    public boolean isRestarting() {
+        return state.equals(RESTARTING);
     }
 
     /** Whether this node leads. */

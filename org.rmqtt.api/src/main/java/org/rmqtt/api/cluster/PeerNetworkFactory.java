@@ -4,9 +4,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** Opens networks between nodes. */
 public interface PeerNetworkFactory {
@@ -77,10 +80,23 @@ public interface PeerNetworkFactory {
      * @param secret what both sides must know, or null
      * @param insecure whether to bind elsewhere without any of these
      * @param secretTls whether the ports use mutual TLS with identities that are derived from the secret
+     * @param secondarySecret another secret that is accepted from peers during a rotation, or null
      */
-    record Security(Path certificate, Path key, Path trusted, String secret, boolean insecure, boolean secretTls) {
+    record Security(
+            Path certificate,
+            Path key,
+            Path trusted,
+            String secret,
+            boolean insecure,
+            boolean secretTls,
+            String secondarySecret) {
         /** No protection; loopback only. */
         public static final Security NONE = new Security(null, null, null, null, false);
+
+        /** Without a secondary secret. */
+        public Security(Path certificate, Path key, Path trusted, String secret, boolean insecure, boolean secretTls) {
+            this(certificate, key, trusted, secret, insecure, secretTls, null);
+        }
 
         /** Without TLS from the secret. */
         public Security(Path certificate, Path key, Path trusted, String secret, boolean insecure) {
@@ -109,6 +125,11 @@ public interface PeerNetworkFactory {
                 throw check.bad("tls", "incomplete", "tls.certificate, tls.key and tls.trusted must be set together");
             }
             return read;
+        }
+
+        /** The secrets that a peer may use; this node's own comes first. */
+        public List<String> acceptedSecrets() {
+            return Stream.of(secret, secondarySecret).filter(Objects::nonNull).toList();
         }
 
         private static Path file(org.rmqtt.api.config.Settings check, String key, String value) {

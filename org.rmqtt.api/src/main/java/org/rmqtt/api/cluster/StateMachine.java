@@ -3,6 +3,7 @@ package org.rmqtt.api.cluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.util.Set;
 
 /**
  * The replicated state of the broker as a log sees it; the core offers it as a service. One thread at a time calls it, in
@@ -43,6 +44,16 @@ public interface StateMachine {
      */
     default void convertBackup(InputStream in, OutputStream out) throws IOException {
         in.transferTo(out);
+    }
+
+    /**
+     * The same for the node that restores the backup.
+     *
+     * @return the other nodes whose data the restored state refers to
+     */
+    default Set<Long> convertBackup(InputStream in, OutputStream out, long nodeId) throws IOException {
+        convertBackup(in, out);
+        return Set.of();
     }
 
     /** Forgets everything: the state is as before the first command. */

@@ -64,6 +64,11 @@ public interface Connection {
     /** Undoes {@link #pauseReading()}; packets that were read already come first, in a later task of the loop. */
     void resumeReading();
 
+    /** Whether the client has closed its side of the connection, and has sent nothing that is still to be handled. */
+    default boolean isAbandoned() {
+        return false;
+    }
+
     /** {@link System#nanoTime()} at which the last bytes arrived. */
     long lastReadNanos();
 

@@ -8,6 +8,9 @@ import java.util.concurrent.CompletionStage;
  * two cases CONNECT is refused until the plug-in has done what it is there for, or its service is gone.
  */
 public interface Readiness {
+    /** The name under which the core reports that it refuses all clients. */
+    String ADMISSION = "admission";
+
     /** The RMQTT name of the plug-in. */
     String plugin();
 

@@ -17,7 +17,9 @@ import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.List;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -45,17 +47,24 @@ public final class SecretTls {
     private static final int UTC_TIME = 0x17;
     private static final int GENERALIZED_TIME = 0x18;
 
-    private final SecretKeySpec macKey;
+    private final List<SecretKeySpec> macKeys = new ArrayList<>();
     private final KeyManager keyManager;
 
     /** Creates an identity. Blocks while it stretches the secret with PBKDF2. */
     public SecretTls(String secret) {
+        this(List.of(secret));
+    }
+
+    /** Creates an identity from the first secret, and trusts those from any of them. */
+    public SecretTls(List<String> secrets) {
         try {
-            macKey = new SecretKeySpec(
-                    SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
-                            .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ITERATIONS, 256))
-                            .getEncoded(),
-                    "HmacSHA256");
+            for (String secret : secrets) {
+                macKeys.add(new SecretKeySpec(
+                        SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+                                .generateSecret(new PBEKeySpec(secret.toCharArray(), SALT, ITERATIONS, 256))
+                                .getEncoded(),
+                        "HmacSHA256"));
+            }
             KeyPairGenerator generator = KeyPairGenerator.getInstance("EC");
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             KeyPair keys = generator.generateKeyPair();
@@ -75,12 +84,12 @@ public final class SecretTls {
         return keyManager;
     }
 
-    /** Accepts the identities that were created from the same secret, and no others. */
+    /** Accepts the identities that were created from one of its secrets, and no others. */
     public TrustManager trustManager() {
         return new Trust();
     }
 
-    private X500Principal subject(PublicKey key) throws GeneralSecurityException {
+    private static X500Principal subject(SecretKeySpec macKey, PublicKey key) throws GeneralSecurityException {
         Mac mac = Mac.getInstance("HmacSHA256");
         mac.init(macKey);
         return new X500Principal("CN=" + HexFormat.of().formatHex(mac.doFinal(key.getEncoded())));
@@ -88,7 +97,7 @@ public final class SecretTls {
 
     /** RFC 5280, section 4.1. */
     private Certificate certificate(KeyPair keys) throws GeneralSecurityException {
-        byte[] name = subject(keys.getPublic()).getEncoded();
+        byte[] name = subject(macKeys.get(0), keys.getPublic()).getEncoded();
         byte[] validity = Der.value(
                 Der.SEQUENCE,
                 Der.value(UTC_TIME, "700101000000Z".getBytes(UTF_8)),
@@ -112,16 +121,18 @@ public final class SecretTls {
     /** The JDK and Netty would add host name verification to a plain {@code X509TrustManager}. */
     private final class Trust extends X509ExtendedTrustManager {
         private void check(X509Certificate[] chain) throws CertificateException {
-            byte[] expected;
             try {
-                expected = subject(chain[0].getPublicKey()).getEncoded();
+                for (SecretKeySpec macKey : macKeys) {
+                    if (MessageDigest.isEqual(
+                            subject(macKey, chain[0].getPublicKey()).getEncoded(),
+                            chain[0].getSubjectX500Principal().getEncoded())) {
+                        return;
+                    }
+                }
             } catch (GeneralSecurityException e) {
                 throw new CertificateException(e);
             }
-            if (!MessageDigest.isEqual(
-                    expected, chain[0].getSubjectX500Principal().getEncoded())) {
-                throw new CertificateException("the peer's secret does not match");
-            }
+            throw new CertificateException("the peer's secret does not match");
         }
 
         @Override

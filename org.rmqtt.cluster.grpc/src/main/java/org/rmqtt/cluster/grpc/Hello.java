@@ -6,6 +6,7 @@ import io.grpc.Metadata;
 import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
@@ -96,8 +97,8 @@ record Hello(long from, long to, int messageType, String clusterId, String proof
         if (!clusterId.isEmpty() && !own.clusterId().isEmpty() && !clusterId.equals(own.clusterId())) {
             return Optional.of("cluster id mismatch: its cluster is " + clusterId + ", expected " + own.clusterId());
         }
-        String secret = own.security().secret();
-        if (secret == null ? !proof.isEmpty() : !isProof(secret)) {
+        List<String> secrets = own.security().acceptedSecrets();
+        if (secrets.isEmpty() ? !proof.isEmpty() : secrets.stream().noneMatch(this::isProof)) {
             return Optional.of("authentication failed: its secret does not match");
         }
         return Optional.empty();

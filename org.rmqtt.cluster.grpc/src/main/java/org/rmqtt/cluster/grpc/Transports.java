@@ -46,7 +46,7 @@ final class Transports {
     Transports(Security security, SessionLoops loops) throws IOException {
         this.loops = loops;
         if (security.secretTls()) {
-            SecretTls tls = new SecretTls(security.secret());
+            SecretTls tls = new SecretTls(security.acceptedSecrets());
             serverTls = GrpcSslContexts.configure(SslContextBuilder.forServer(tls.keyManager()))
                     .trustManager(tls.trustManager())
                     .clientAuth(ClientAuth.REQUIRE)

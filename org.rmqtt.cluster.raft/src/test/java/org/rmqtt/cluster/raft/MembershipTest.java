@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -11,6 +14,7 @@ import org.apache.ratis.util.FileUtils;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.test.support.Await;
 import org.rmqtt.test.support.Ports;
 
 @Tag("long")
@@ -24,7 +28,7 @@ class MembershipTest {
     }
 
     @Test
-    void aNewNodeJoinsAndARemovedOneLeaves() {
+    void aNewNodeJoinsAndARemovedOneIsNoLongerDialled() throws IOException {
         try (Cluster cluster = new Cluster(folder, 2).startAll().awaitLogs()) {
             cluster.leader().commit("a");
             cluster.ports.put(3L, new int[] {Ports.free(), Ports.free()});
@@ -36,9 +40,16 @@ class MembershipTest {
             cluster.awaitEqual(2);
 
             cluster.stop(2);
-            cluster.ports.remove(2L);
-            cluster.all().forEach(member -> member.update(cluster.keys()));
-            awaitMembers(cluster, 2);
+            try (ServerSocket port =
+                            new ServerSocket(cluster.ports.remove(2L)[1], 50, InetAddress.getLoopbackAddress());
+                    Socket dialled = port.accept()) {
+                cluster.all().forEach(member -> member.update(cluster.keys()));
+                awaitMembers(cluster, 2);
+                dialled.setSoTimeout((int) Await.TIMEOUT.toMillis());
+                assertThat(dialled.getInputStream().readAllBytes())
+                        .as("the handshake, and then the end")
+                        .isNotEmpty();
+            }
             cluster.leader().commit("c");
             cluster.awaitEqual(3);
         }
@@ -138,9 +149,13 @@ class MembershipTest {
             long other = cluster.follower().id;
             cluster.extra.put("leader__id", (int) other);
             cluster.all().forEach(member -> member.update(cluster.keys()));
-            until("node " + other + " leads", () -> cluster.get(other).isLeader());
+            until("node " + other + " leads", () -> {
+                // Ratis alone yields only while the log is idle
+                cluster.get(other).commit("busy " + cluster.get(other).state.applied());
+                return cluster.get(other).isLeader();
+            });
             cluster.get(other).commit("a");
-            cluster.awaitEqual(1);
+            cluster.awaitEqual(cluster.get(other).state.applied());
 
             Member preferred = cluster.get(other);
             long term = preferred.log.status().term();

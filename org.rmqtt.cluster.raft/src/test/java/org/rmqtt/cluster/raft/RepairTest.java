@@ -5,12 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.Transfers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -169,25 +172,45 @@ class RepairTest {
     }
 
     @Test
-    void endsTheProcessWhenTheConfigurationSaysSo() {
-        try (Cluster cluster = new Cluster(folder, 2)) {
+    void exitsWhenTheQuorumIsLostButNotWhileItFormsOrElects() {
+        try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.extra.put("health_exit__on__node__unavailable", true);
             cluster.extra.put("health_unavailable__check__interval", "100ms");
-            Member member = cluster.start(1);
-            until("it ends", () -> member.exitCode.get() == -1);
+            cluster.startAll().awaitLogs();
+            cluster.stop(cluster.leader().id);
+            Member last = cluster.follower();
+            last.commit("a");
+            assertThat(last.exitCode).hasValue(Integer.MIN_VALUE);
+
+            cluster.stop(cluster.leader().id);
+            until("it exits", () -> last.exitCode.get() == -1);
         }
     }
 
     @Test
-    void leadershipIsGivenAway() {
-        try (Cluster cluster = new Cluster(folder, 3).startAll().awaitLogs()) {
+    void leadershipGoesToAReachableNodeAndAFailedTransferBlocksNothing() throws ReflectiveOperationException {
+        try (Cluster cluster =
+                new Cluster(folder, 3).withSteadyLeader().startAll().awaitLogs()) {
             Member leader = cluster.leader();
+            // the first of equal candidates
+            cluster.stop(leader.node.status().members().stream()
+                    .filter(member -> member.nodeId() != leader.id)
+                    .findFirst()
+                    .orElseThrow()
+                    .nodeId());
+            Member successor = cluster.follower();
             leader.log.stepDown().toCompletableFuture().join();
-            until(
-                    "another one leads",
-                    () -> !leader.isLeader() && cluster.all().stream().anyMatch(Member::isLeader));
-            leader.commit("a");
-            cluster.awaitEqual(1);
+            until("the remaining node leads", successor::isLeader);
+            successor.commit("a");
+
+            Transfers.failImmediately((RaftServer.Division) call(call(successor.node, "server"), "division"));
+            successor.commit("b");
         }
+    }
+
+    private static Object call(Object target, String name) throws ReflectiveOperationException {
+        Method method = target.getClass().getDeclaredMethod(name);
+        method.setAccessible(true);
+        return method.invoke(target);
     }
 }

@@ -66,7 +66,8 @@ class SettingsTest {
                         6,
                         4,
                         3,
-                        true));
+                        true,
+                        Duration.ofMinutes(5)));
     }
 
     @ParameterizedTest

@@ -132,7 +132,7 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
             return;
         }
         if (mesh == null) {
-            host.cluster().with(inventory::follow);
+            host.cluster().standaloneState().with(inventory::follow);
             mesh = new Mesh(
                     host,
                     gate.get(),

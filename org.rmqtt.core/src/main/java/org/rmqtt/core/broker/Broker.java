@@ -145,7 +145,7 @@ public final class Broker implements AutoCloseable {
                 new PublisherHold(env, this::holdClients));
         cluster = new Cluster(parts);
         broadcast = new BroadcastNode(parts, services, cluster, this::gate);
-        keptClients = new PersistentClients(env, cluster);
+        keptClients = new PersistentClients(env, cluster.standaloneState());
         cluster.keptBy(keptClients);
         cluster.startAlone();
         gate = new LoopContexts(

@@ -12,6 +12,8 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.condition.Condition;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.ClusterTerms;
 import org.rmqtt.api.cluster.CommandLog;
@@ -34,13 +36,14 @@ public final class ClusterComponent {
     private final BundleContext context;
     private final SynchronousBundleListener ending = this::onBundle;
     private volatile PeerNetwork network;
+    private volatile boolean isEnabled;
 
     /** The services are bound afterwards. */
     @Activate
     public ClusterComponent(@Reference BrokerHolder holder, BundleContext context) {
         this.cluster = holder.broker().cluster();
         this.logs =
-                new LogBinding(holder.broker().env(), cluster, holder.broker().feeds());
+                new LogBinding(holder.broker().env(), cluster, holder.broker().feeds(), () -> isEnabled);
         this.context = context;
         context.addBundleListener(ending);
     }
@@ -55,12 +58,13 @@ public final class ClusterComponent {
     @Deactivate
     void deactivate() {
         context.removeBundleListener(ending);
-        logs.close();
+        logs.cancelWatch();
     }
 
     /** References are bound in the order of their names, so the terms come before the log and the network. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
     void addClusterTerms(ClusterTerms terms) {
+        logs.setGrace(terms.stopGrace());
         cluster.configure(new ClusterSettings(
                 terms.downTimeout(),
                 terms.closesOnIsolation(),
@@ -84,13 +88,27 @@ public final class ClusterComponent {
             policy = ReferencePolicy.DYNAMIC,
             target = "(" + ClusterTerms.READINESS + "=*)")
     void addReadiness(Readiness plugin) {
+        logs.cancelWatch();
         cluster.explainMissingLog(plugin::trouble);
     }
 
-    /** The cluster plug-in stops, perhaps without ever having had a network: nobody waits for it any more. */
     void removeReadiness(Readiness plugin) {
         cluster.explainMissingLog(() -> "");
-        cluster.waitForCluster(false);
+        if (context.getBundle(0).getState() != Bundle.STOPPING) {
+            logs.pluginStops(plugin, network);
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(" + Condition.CONDITION_ID + "=" + PluginRegistry.CONDITION + "rmqtt-cluster-raft)")
+    void setEnabled(Condition condition) {
+        isEnabled = true;
+    }
+
+    void unsetEnabled(Condition condition) {
+        isEnabled = false;
     }
 
     @Reference(

@@ -1,38 +1,50 @@
 package org.rmqtt.core.broker;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.startlevel.BundleStartLevel;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.feed.Feeds;
 
 /**
- * Tells an update of the cluster's bundles from their stop. A bundle that is updated or refreshed stays marked as started, and the
- * node keeps its place in the cluster; who stops a bundle takes that mark away, and the node goes on alone. Thread-safe.
+ * Decides whether the node leaves its cluster when the plug-in's services go away. It stays a member during an update, which leaves the
+ * bundles marked as started. It also stays for a grace period if a bundle is stopped while the plug-in is still enabled. Thread-safe.
  */
 final class LogBinding {
-    /** The framework says nothing when a bundle that does not run loses the mark. */
-    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    /** The framework sends no event when a bundle that does not run loses its mark. */
+    private static final long POLL_MILLIS = 200;
 
     private final Environment env;
     private final Cluster cluster;
     private final Feeds feeds;
+    private final BooleanSupplier isEnabled;
+    private volatile Duration grace = Duration.ZERO;
+    /** The placeholder for the log of a member whose plug-in is suspended; otherwise null. */
+    private CommandLog absent;
+    /** Polls while the plug-in is not running; otherwise null. */
+    private ScheduledExecutorService watch;
 
-    /** What stands for the log meanwhile; null unless bundles are awaited. */
-    private volatile CommandLog absent;
-
-    LogBinding(Environment env, Cluster cluster, Feeds feeds) {
+    /** {@code isEnabled} is false once the plug-in has been unloaded or removed from the configuration. */
+    LogBinding(Environment env, Cluster cluster, Feeds feeds, BooleanSupplier isEnabled) {
         this.env = env;
         this.cluster = cluster;
         this.feeds = feeds;
+        this.isEnabled = isEnabled;
+    }
+
+    void setGrace(Duration newGrace) {
+        grace = newGrace;
     }
 
     synchronized void bind(CommandLog log) {
@@ -40,23 +52,71 @@ final class LogBinding {
         cluster.setLog(log);
     }
 
-    /** A log goes, and the process does not; the network is the one of now, or null. */
+    /** The log is being unregistered, and the process continues. The network may be null. */
     synchronized void unbind(CommandLog log, PeerNetwork network) {
-        List<Bundle> bundles = Stream.of(log, network)
+        List<Bundle> bundles = bundlesOf(log, network);
+        // a restore replaces the log while all bundles run
+        boolean isSuspended = bundles.stream().anyMatch(bundle -> bundle.getState() == Bundle.STOPPING)
+                && isExpectedBack(bundles, env.nanoTime());
+        absent = isSuspended ? cluster.suspendLog(log) : null;
+        if (absent == null) {
+            leave(log);
+        }
+    }
+
+    /** The plug-in is stopping, whether or not it has registered a log. The network may be null. */
+    synchronized void pluginStops(Readiness plugin, PeerNetwork network) {
+        cancelWatch();
+        List<Bundle> bundles = bundlesOf(plugin, network);
+        long stoppedNanos = env.nanoTime();
+        if (isExpectedBack(bundles, stoppedNanos) || absent != null) {
+            ScheduledExecutorService executor = env.newExecutor("rmqtt-cluster-update", 1);
+            watch = executor;
+            executor.scheduleWithFixedDelay(
+                    () -> poll(executor, bundles, stoppedNanos), POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            stopWaiting();
+        }
+    }
+
+    private synchronized void poll(ScheduledExecutorService executor, List<Bundle> bundles, long stoppedNanos) {
+        if (watch == executor
+                && bundles.stream().noneMatch(bundle -> bundle.getState() == Bundle.STOPPING)
+                && !isExpectedBack(bundles, stoppedNanos)) {
+            cancelWatch();
+            if (absent != null) {
+                leave(absent);
+                absent = null;
+            }
+            stopWaiting();
+        }
+    }
+
+    private void stopWaiting() {
+        if (!cluster.drainsOnStop()) {
+            cluster.waitForCluster(false);
+        }
+    }
+
+    /** The plug-in has started, or the broker is shutting down. */
+    synchronized void cancelWatch() {
+        if (watch != null) {
+            watch.shutdown();
+            watch = null;
+        }
+    }
+
+    private static List<Bundle> bundlesOf(Object... services) {
+        return Stream.of(services)
                 .filter(Objects::nonNull)
                 .map(service -> FrameworkUtil.getBundle(service.getClass()))
                 .filter(Objects::nonNull)
                 .toList();
-        boolean isUpdated = bundles.stream().anyMatch(bundle -> bundle.getState() == Bundle.STOPPING)
-                && bundles.stream().allMatch(LogBinding::isToRun);
-        CommandLog standIn = isUpdated ? cluster.suspendLog(log) : null;
-        if (standIn == null) {
-            leave(log);
-            return;
-        }
-        absent = standIn;
-        ScheduledExecutorService watch = env.newExecutor("rmqtt-cluster-update", 1);
-        watch.execute(() -> watch(standIn, bundles, watch));
+    }
+
+    private boolean isExpectedBack(List<Bundle> bundles, long stoppedNanos) {
+        return bundles.stream().allMatch(LogBinding::isToRun)
+                || (isEnabled.getAsBoolean() && env.nanoTime() - stoppedNanos < grace.toNanos());
     }
 
     private static boolean isToRun(Bundle bundle) {
@@ -67,20 +127,6 @@ final class LogBinding {
         }
     }
 
-    private void watch(CommandLog standIn, List<Bundle> bundles, ScheduledExecutorService watch) {
-        if (absent == standIn && bundles.stream().allMatch(LogBinding::isToRun)) {
-            watch.schedule(() -> watch(standIn, bundles, watch), LOOK_NANOS, TimeUnit.NANOSECONDS);
-            return;
-        }
-        watch.shutdown();
-        synchronized (this) {
-            if (absent == standIn) {
-                absent = null;
-                leave(standIn);
-            }
-        }
-    }
-
     private void leave(CommandLog log) {
         cluster.announceLeave();
         if (cluster.drainsOnStop()) {
@@ -88,10 +134,5 @@ final class LogBinding {
         } else {
             feeds.leave(() -> cluster.unsetLog(log, false));
         }
-    }
-
-    /** The broker ends: nothing is awaited any more. */
-    synchronized void close() {
-        absent = null;
     }
 }

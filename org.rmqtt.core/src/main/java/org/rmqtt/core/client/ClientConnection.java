@@ -335,6 +335,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     @Override
     public void onReceived(int bytes) {
         count(Counter.BYTES_RECEIVED, bytes);
+        contexts.connections(connection.loop()).detectPause(connection.lastReadNanos());
         if (throttle != null) {
             long now = context().env().nanoTime();
             throttle.read(bytes, now);

@@ -49,6 +49,8 @@ final class ConnectFlow {
     private static final Refusal SHUTTING_DOWN =
             new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
 
+    private static final Refusal LOG_UNAVAILABLE =
+            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the broker cannot accept the session now");
     private static final Refusal LEFT_BEHIND = new Refusal(
             ReasonCode.SERVER_UNAVAILABLE, "the session belongs to the cluster that this node has just left");
 
@@ -58,6 +60,10 @@ final class ConnectFlow {
 
     private Connect connect;
     private ConnectCheck check;
+    private Arrival arrival;
+    /** See {@link Command.Claim#seenIndex}. */
+    private long seenIndex;
+
     private ClientInfo info;
     private Will will;
     private PropertySet accepted;
@@ -98,6 +104,8 @@ final class ConnectFlow {
 
     private void begin(Connect first) {
         connect = first;
+        arrival = contexts.connections(connection.loop()).arrival();
+        seenIndex = arrival.appliedIndex();
         check = new ConnectCheck(
                 first, connection.info().policy(), contexts.limits().maxWillBytes());
         String clientId = first.clientId().isEmpty()
@@ -135,7 +143,14 @@ final class ConnectFlow {
             return;
         }
         connection.pauseReading();
-        authenticate();
+        if (!connection.info().isInner()
+                && (services().node().incarnation() < BrokerState.FIRST_STANDALONE_INDEX
+                        || services().registry().get(clientId) != null)) {
+            // the end of the stream may be right behind the CONNECT
+            connection.loop().afterInput(this::authenticate);
+        } else {
+            authenticate();
+        }
     }
 
     private void authenticate() {
@@ -369,7 +384,8 @@ final class ConnectFlow {
                 info.connection().policy().delivery().maxQueueMessages(),
                 client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes(),
-                Claimants.of(info, inherited == null || inherited.allowsAll()));
+                Claimants.of(info, inherited == null || inherited.allowsAll()),
+                fence());
         SessionLoop loop = connection.loop();
         services.log().submit(command, new ReplyHandler() {
             @Override
@@ -390,9 +406,29 @@ final class ConnectFlow {
         });
     }
 
+    /** A client that has closed its connection overrides no other claim: no claim has an index as low as 1. */
+    private long fence() {
+        if (connection.info().isInner()) {
+            return 0;
+        }
+        return claim == null && connection.isAbandoned() ? 1 : seenIndex;
+    }
+
+    /** Another connection has claimed the client id meanwhile. This one takes over only if its client is surely still waiting. */
+    private void onContested() {
+        Arrival now = contexts.connections(connection.loop()).now();
+        if (closed || connection.isAbandoned() || arrival.isStale(now.nanos())) {
+            refuseAsLate();
+        } else {
+            seenIndex = now.appliedIndex();
+            claim();
+        }
+    }
+
     private void onClaimReply(CommandReply reply) {
         if (reply instanceof CommandReply.Claimed granted) {
             claim = granted;
+            seenIndex = granted.epoch();
 
             // the will of the connection before is published before CONNACK leaves, MQTT 5.0 section 3.1.4
             services()
@@ -411,6 +447,8 @@ final class ConnectFlow {
             claim();
         } else if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.OTHER_IDENTITY) {
             refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "the client id belongs to another identity"));
+        } else if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.CONTESTED) {
+            onContested();
         } else if (isLeftBehindMeanwhile()) {
             refuse(LEFT_BEHIND);
 
@@ -418,7 +456,7 @@ final class ConnectFlow {
             LOG.atWarn()
                     .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                     .log("Failed to claim the session of client {} at {}: {}", info.clientId(), client.remote(), reply);
-            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the broker cannot accept the session now"));
+            refuse(LOG_UNAVAILABLE);
         }
     }
 
@@ -563,6 +601,9 @@ final class ConnectFlow {
             client.authenticatedBy(enhanced);
         }
         settle(Counter.CONNACK);
+        if (!connection.info().isInner()) {
+            contexts.admitted(connection.loop());
+        }
         client.context().clientEvents().connected(info, connect, claim.sessionPresent());
         LOG.atDebug()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
@@ -641,6 +682,13 @@ final class ConnectFlow {
     private void refuse(Refusal refusal) {
         client.refused();
         count(refusal.reason());
+        // the cluster measures its log itself, and reports the recovery without a delay
+        if (refusal != LOG_UNAVAILABLE
+                && refusal != LEFT_BEHIND
+                && check.refusal() == null
+                && !connection.info().isInner()) {
+            contexts.admissions().refused(refusal, client.context().env().nanoTime());
+        }
         LOG.atInfo()
                 .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
                 .log(

@@ -17,10 +17,19 @@ public final class LoopConnections {
     private final LoopContext context;
     private final List<ClientConnection> connections = new ArrayList<>();
     private volatile boolean stopped;
+    private Arrival lastTick;
+    /** The last tick before the latest pause of this loop; null if there has been none. */
+    private Arrival beforePause;
+
+    private long resumedNanos;
+    /** When any loop last accepted a client. */
+    private volatile Arrival lastAdmission;
 
     /** The connections of the loop of a context; {@link #start} begins the ticks. */
     public LoopConnections(LoopContext context) {
         this.context = context;
+        this.lastTick = now();
+        this.lastAdmission = lastTick;
     }
 
     /** Begins to look after connections. */
@@ -62,11 +71,49 @@ public final class LoopConnections {
         return List.copyOf(connections);
     }
 
+    /** Any thread. */
+    void admitted(Arrival when) {
+        lastAdmission = when;
+    }
+
+    /** This moment. */
+    Arrival now() {
+        return new Arrival(
+                context.env().nanoTime(), context.services().cluster().appliedIndex());
+    }
+
+    /** When a packet that is read now has arrived. After a pause, it may have been in the socket buffer all the time. */
+    Arrival arrival() {
+        Arrival now = now();
+        return beforePause != null && now.nanos() - resumedNanos < TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)
+                ? beforePause
+                : now;
+    }
+
+    /** After a pause, no client is read until the node knows which ones have moved to other nodes. */
+    void detectPause(long nowNanos) {
+        if (lastTick.isStale(nowNanos)) {
+            if (context.services().cluster().catchUp()) {
+                // a client that connected between the last tick and the pause has made no newer claim
+                Arrival admission = lastAdmission;
+                long afterTick = admission.nanos() - lastTick.nanos();
+                beforePause = afterTick > 0 && afterTick < 2 * TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS)
+                        ? admission
+                        : lastTick;
+                resumedNanos = nowNanos;
+                connections.forEach(connection -> connection.hold(Hold.RETURN));
+            }
+            lastTick = now();
+        }
+    }
+
     private void tick() {
         if (stopped) {
             return;
         }
         long now = context.env().nanoTime();
+        detectPause(now);
+        lastTick = now();
         long nowMillis = context.env().currentTimeMillis();
         for (int i = connections.size() - 1; i >= 0; i--) {
             connections.get(i).tick(now, nowMillis);

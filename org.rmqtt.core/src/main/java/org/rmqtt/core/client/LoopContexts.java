@@ -13,6 +13,7 @@ public final class LoopContexts implements ConnectionGate {
     private final LoopConnections[] connections;
     private final ConnectLimits limits;
     private final NodeAccess access;
+    private final AdmissionWatch admissions = new AdmissionWatch();
 
     /** The connections in the order of their loops. */
     public LoopContexts(List<LoopConnections> connections, ConnectLimits limits, NodeAccess access) {
@@ -42,5 +43,19 @@ public final class LoopContexts implements ConnectionGate {
     /** Who may do what. */
     public NodeAccess access() {
         return access;
+    }
+
+    /** The outcomes of CONNECT packets. */
+    public AdmissionWatch admissions() {
+        return admissions;
+    }
+
+    /** A client has been accepted on a loop. */
+    void admitted(SessionLoop loop) {
+        admissions.accepted();
+        Arrival now = connections(loop).now();
+        for (LoopConnections each : connections) {
+            each.admitted(now);
+        }
     }
 }

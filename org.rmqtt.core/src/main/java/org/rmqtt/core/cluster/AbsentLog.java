@@ -16,15 +16,7 @@ final class AbsentLog implements CommandLog {
     static final Duration PATIENCE = Duration.ofSeconds(20);
 
     private static final LogStatus STATUS = new LogStatus(
-            "",
-            "down",
-            "the cluster plug-in has not restarted after its update",
-            0,
-            0,
-            -1,
-            List.of(),
-            Map.of(),
-            Map.of());
+            "", "down", "the cluster plug-in is stopped or being updated", 0, 0, -1, List.of(), Map.of(), Map.of());
 
     private final Environment env;
     private final long end;

@@ -1,7 +1,5 @@
 package org.rmqtt.core.cluster;
 
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -10,15 +8,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
@@ -54,14 +51,14 @@ import org.slf4j.LoggerFactory;
  * This node's {@link Membership}: it exchanges the log behind the running broker as a cluster's log comes and goes. Everything that
  * changes the membership is one of the {@link Operations}, except that the applier expels a node that was declared down.
  */
-public final class Cluster implements StateReplica.Watcher, StandaloneState, AutoCloseable {
+public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final long RETRY_MILLIS = 1000;
     /** The logger of joining and leaving. */
     static final String LOGGER = "org.rmqtt.core.cluster.LogExchange";
 
     private static final long DRAIN_MILLIS = 15_000;
-    private static final long LEAVE_MILLIS = 5000;
+    static final long LEAVE_MILLIS = 5000;
     private static final long FINISH_MILLIS = 3000;
 
     final ClusterParts parts;
@@ -76,49 +73,18 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     final ScheduledExecutorService thread;
     final Operations operations;
     final StandaloneLog standalone;
-    private final StateInstaller installer;
-    private final SessionReaper reaper;
-    private final SessionLosses losses;
-    private final MemberReadiness readiness = new MemberReadiness(this);
+    final StateInstaller installer;
+    final SessionReaper reaper;
+    final SessionLosses losses;
+    final JoinHeartbeat joinHeartbeat;
+    final CommitProbe probe;
+    final MemberReadiness readiness = new MemberReadiness(this);
+    final ClusterReport report = new ClusterReport(this);
+    final ClientDrain clientDrain = new ClientDrain(this);
+    private final LogSlot slot = new LogSlot(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
-    private volatile CommandLog log;
-
-    // changed under the lock of the replica
-    private volatile Membership membership = Membership.STANDALONE;
-
-    /** This node's incarnation; null unless it is a {@link Membership#MEMBER}. */
-    private volatile NodeRef member;
-
-    /** The connected sessions with which an {@link Membership#EXPELLED} node returns. */
-    private List<Imports.Session> returning;
-
-    /** Null unless this node has missed commands. */
-    private FormerPlaces former;
-
-    /** Who observes the shared state while this node is in the cluster. */
-    private StateObserver followers;
-
-    /** Null unless the node is {@link Membership#LEAVING}. */
-    private volatile LeaveBarrier leaveBarrier;
-
-    private volatile LeaveWatch leaveWatch;
-
-    /** The incarnation that is {@link Membership#LEAVING}; null if there is none. */
-    private NodeRef leaver;
-
-    /** Null until the clients are told that the process ends. */
-    private CompletableFuture<Void> clientsFinished;
-
-    private volatile boolean isProcessEnding;
-
-    /** Set before the node is {@link Membership#WAITING}, which it becomes only after the current attempt to join. */
-    private volatile boolean isToWait;
-
-    /** Whether the node has left a cluster, and has not joined again. */
-    private volatile boolean hasLeft;
-
-    private volatile PersistentClients kept;
-    private volatile Function<BrokerState, StateObserver> loneObserver = state -> new StateObserver() {};
+    /** Changed only by {@link #transition}. */
+    private volatile Membership membership = new Membership.Standalone(false);
 
     /** A node that is alone and has no log yet: {@link #startAlone} gives it one. */
     public Cluster(ClusterParts parts) {
@@ -158,10 +124,13 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 parts.obligations(),
                 inboxes);
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.log()));
+        this.joinHeartbeat = new JoinHeartbeat(env, liveness);
+        this.probe = new CommitProbe(env, replica, parts.log());
+        parts.side().followLog(hub::applied, heartbeat::catchUp);
         RetainedCopies copies = new RetainedCopies(env, parts.retained(), parts.counters());
         hub.start(
                 new PeerDispatcher(
-                        () -> leaveBarrier,
+                        () -> membership instanceof Membership.HandingOver leaving ? leaving.barrier() : null,
                         rejoinBarrier,
                         inboxes,
                         retainedSync,
@@ -180,12 +149,12 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** Who keeps the state while this node is alone; before {@link #startAlone}. */
     public void keptBy(PersistentClients newKept) {
-        kept = newKept;
+        standalone.persistWith(newKept);
     }
 
     /** Who else follows each state that this node has alone; before {@link #startAlone}. */
     public void observedAloneBy(Function<BrokerState, StateObserver> observer) {
-        loneObserver = observer;
+        standalone.observeWith(observer);
     }
 
     /** Whether another node is a member that has brought its sessions; any thread. */
@@ -211,25 +180,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 store);
     }
 
-    void installAlone(BrokerState state, List<Obligation> leftBehind) {
-
-        List<StateObserver> after = new ArrayList<>(List.of(reaper, loneObserver.apply(state)));
-        if (kept != null) {
-            kept.follow(state);
-            after.add(kept);
-        }
-        state.observe(installer.install(state, List.of(), after, () -> {}));
-        parts.obligations().reset(state, leftBehind);
-        if (kept != null) {
-            kept.moved();
-        }
-    }
-
     /** Inside {@link StateReplica#with}. */
-    private void installReplica(BrokerState state, NodeRef ref, List<Obligation> leftBehind) {
+    private void installReplica(
+            BrokerState state, NodeRef ref, List<Obligation> leftBehind, Optional<FormerPlaces> former) {
         parts.nodeDelivery().journal().setReplicated(true);
-        List<MovedClient> moved = former == null ? null : former.movedBy(state);
-        former = null;
+        List<MovedClient> moved = former.map(places -> places.movedBy(state)).orElse(null);
         // before sessions leave: what this node has not passed on goes to where they are now
         Runnable tellMoves = moved == null ? () -> {} : () -> hub.haveMoved(moved, state.nodes());
         observe(installer.install(
@@ -247,34 +202,40 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     // ---- the membership
 
-    private void moveTo(Membership next) {
-        replica.with(state -> {
-            if (!membership.mayBecome(next)) {
-                throw new IllegalStateException("invalid membership transition from " + membership + " to " + next);
+    /** Replaces the state, atomically with respect to the applier; returns the previous one. */
+    private Membership transition(UnaryOperator<Membership> change) {
+        return replica.with(state -> {
+            Membership before = membership;
+            Membership next = change.apply(before);
+            if (next != before && !before.mayBecome(next)) {
+                throw new IllegalStateException("invalid membership transition from "
+                        + before.getClass().getSimpleName() + " to "
+                        + next.getClass().getSimpleName());
             }
             membership = next;
-            return null;
+            return before;
         });
+    }
+
+    Membership membership() {
+        return membership;
     }
 
     /** The last step of joining; inside {@link StateReplica#with}. */
     void becomeMember(BrokerState state, NodeRef ref, List<Obligation> leftBehind) {
-        moveTo(Membership.MEMBER);
-        returning = null;
-        installReplica(state, ref, leftBehind);
-        member = ref;
+        Membership before = transition(now -> new Membership.Member(ref, false));
+        installReplica(
+                state,
+                ref,
+                leftBehind,
+                before instanceof Membership.Expelled expelled ? Optional.of(expelled.former()) : Optional.empty());
         parts.retained().replicate(parts.nodeId());
         retainedSync.joined(replicas().identity().isSuspect());
         parts.side().setLeftBehind(Set.of());
         parts.side().setEverywhere(this::whenAppliedEverywhere);
         parts.side().setInboxes(inboxes);
         parts.log().open(replica, ref);
-        hasLeft = false;
-        isToWait = false;
-        if (!isProcessEnding) {
-            clientsFinished = null;
-            parts.admitClients().run();
-        }
+        clientDrain.undo();
     }
 
     /** The last step of leaving: continues with a standalone log and these sessions. */
@@ -286,10 +247,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 staying.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());
         replica.with(shared -> {
             replica.observeNothing();
-            leaver = null;
-            leaveWatch = null;
-            former = null;
-            returning = null;
+
             List<ClientRecord> behind = shared.clients().stream()
                     .filter(client -> client.inbox() != null && !stay.contains(client.clientId()))
                     .toList();
@@ -302,12 +260,11 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         inboxes.leave();
         parts.registry().all().forEach(session -> session.residence().resetOwnership());
         replica.takeBack(parts.log()::submit);
-        leaveBarrier = null;
         retainedSync.forget();
         replicas().identity().setHasPeers(false);
         parts.env().forgetPeers();
         standalone.open();
-        moveTo(Membership.STANDALONE);
+        transition(now -> new Membership.Standalone(now.hasLeft()));
         LOG.info("Node {} continues in standalone mode", parts.nodeId());
     }
 
@@ -329,13 +286,13 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** The plug-in is being stopped: from now on, and until the node joins again, it says that it has left its cluster. */
     public void announceLeave() {
-        hasLeft |= isMember();
+        transition(Membership::stopped);
     }
 
     /** Whether what this node acknowledges is the cluster's concern; it still is while the node drains. Any thread. */
     public boolean acknowledgesForCluster() {
         Membership now = membership;
-        return (now.isInCluster() || now == Membership.LEAVING) && (!hasLeft || settings.drainsOnStop());
+        return (now.isInCluster() || now.isLeaving()) && (!now.hasLeft() || settings.drainsOnStop());
     }
 
     /** Whether clients are to be sent to other nodes when the plug-in is stopped. */
@@ -347,28 +304,31 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         return settings;
     }
 
-    /** This node is about to tell the log that it leaves. */
-    void watchLeave(LeaveWatch watch, LeaveBarrier barrier) {
-        leaveBarrier = barrier;
+    /** This node is about to submit {@code NodeLeft}. */
+    void watchLeave(NodeRef self, LeaveWatch watch, LeaveBarrier barrier) {
         replica.with(state -> {
-            leaveWatch = watch;
-            observe(followers);
+            transition(now -> new Membership.HandingOver(self, watch, barrier, now.hasLeft()));
+            observe(replica.observer());
             return null;
         });
     }
 
     /** Inside {@link StateReplica#with}. */
-    private void observe(StateObserver newFollowers) {
-        followers = newFollowers;
-        replica.observe(leaveWatch == null ? followers : leaveWatch.around(followers), this);
+    private void observe(StateObserver followers) {
+        replica.observe(
+                membership instanceof Membership.HandingOver leaving
+                        ? leaving.watch().around(followers)
+                        : followers,
+                this);
     }
 
     CommandLog log() {
-        return log;
+        return slot.current();
     }
 
+    /** The incarnation of a {@link Membership.Member}; otherwise null. */
     NodeRef member() {
-        return member;
+        return membership instanceof Membership.Member member ? member.self() : null;
     }
 
     // ---- services come and go
@@ -377,31 +337,18 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     public void setNetwork(PeerNetwork network) {
         hub.use(network);
         witnesses.use(network);
-        if (network == null) {
-            waitForCluster(false);
-        }
+        joinHeartbeat.use(network);
     }
 
     /** A log is there that has caught up: this node joins, or goes on in the place that it has kept. */
     public void setLog(CommandLog newLog) {
-        CommandLog before = use(newLog);
+        CommandLog before = slot.use(newLog);
         operations.submit(() -> {
-            if (before instanceof AbsentLog && log == newLog) {
-                resume(newLog);
+            if (before instanceof AbsentLog && log() == newLog) {
+                slot.resume(newLog);
             }
             return join(newLog);
         });
-    }
-
-    /** Gives the log before. */
-    private synchronized CommandLog use(CommandLog newLog) {
-        CommandLog before = log;
-        log = newLog;
-        replica.use(newLog);
-        if (before instanceof AbsentLog absent) {
-            absent.end();
-        }
-        return before;
     }
 
     /**
@@ -410,60 +357,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
      * @return what stands for the log until then, to be {@linkplain #unsetLog unset} if none comes; null if the node has no place
      */
     public CommandLog suspendLog(CommandLog oldLog) {
-        if (log != oldLog || !isMember()) {
-            return null;
-        }
-        AbsentLog absent = new AbsentLog(parts.env());
-        await(() -> suspend(oldLog, absent), LEAVE_MILLIS);
-        replace(oldLog, absent);
-        return absent;
-    }
-
-    private CompletableFuture<Void> suspend(CommandLog oldLog, AbsentLog absent) {
-        if (log != oldLog) {
-            return Operations.DONE;
-        }
-        LOG.info("Node {} remains a cluster member while the plug-in is updated", parts.nodeId());
-        heartbeat.suspend(absent);
-        inboxes.rest(true);
-        return new LeaveOperation(this).suspend().thenRun(() -> {
-            replace(oldLog, absent);
-            thread.schedule(() -> losePatience(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
-        });
-    }
-
-    private synchronized void replace(CommandLog oldLog, AbsentLog absent) {
-        if (log == oldLog) {
-            use(absent);
-        }
-    }
-
-    private void losePatience(AbsentLog absent) {
-        if (log == absent) {
-            LOG.warn("The cluster plug-in has not restarted after its update; refusing clients until it"
-                    + " starts or is stopped");
-            letCommandsThrough();
-        }
-    }
-
-    private void resume(CommandLog newLog) {
-        heartbeat.resume();
-        inboxes.rest(false);
-        NodeRef ref = letCommandsThrough();
-        if (ref != null) {
-            liveness.restart();
-            readiness.await(newLog, ref);
-        }
-    }
-
-    /** Gives this node as a member; null if it has been declared down, which has closed the gate for another reason. */
-    private NodeRef letCommandsThrough() {
-        return replica.with(state -> {
-            if (member != null) {
-                parts.log().reopen(replica);
-            }
-            return member;
-        });
+        return log() == oldLog && isMember() ? slot.suspend(oldLog) : null;
     }
 
     /**
@@ -472,51 +366,43 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
      * @param drain clients are disconnected, all sessions are handed over, and new clients are refused until the node joins again
      */
     public void unsetLog(CommandLog oldLog, boolean drain) {
-        if (log != oldLog) {
+        if (log() != oldLog) {
             return;
         }
         await(() -> leave(drain), drain ? DRAIN_MILLIS : LEAVE_MILLIS);
-        use(null);
+        slot.use(null);
         inboxes.rest(false);
         heartbeat.resume();
     }
 
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
     public void finish() {
-        isProcessEnding = true;
+        clientDrain.makeFinal();
         replicas().identity().processEnds();
-        if (member != null) {
-            await(this::finishOnce, FINISH_MILLIS);
+        if (member() != null) {
+            await(clientDrain::finish, FINISH_MILLIS);
         }
     }
 
-    CompletableFuture<Void> finishOnce() {
-        clientsFinished = clientsFinished == null ? new LeaveOperation(this).finishClients() : clientsFinished;
-        return clientsFinished;
-    }
-
     /** Blocks the caller, which is about to take the log away, until an operation is done. */
-    private void await(Supplier<CompletableFuture<Void>> operation, long limitMillis) {
+    void await(Supplier<CompletableFuture<Void>> operation, long limitMillis) {
         if (!parts.env().await(operations.submit(operation), limitMillis)) {
             LOG.error("Leaving the cluster gracefully timed out after {} ms", limitMillis);
         }
     }
 
     private CompletableFuture<Void> join(CommandLog newLog) {
-        Membership before = membership;
-        if (log != newLog || before == Membership.MEMBER) {
+        if (log() != newLog || member() != null) {
             return Operations.DONE;
         }
-        if (before != Membership.EXPELLED) {
-            moveTo(Membership.JOINING);
-        }
-        return new JoinOperation(this, replica.with(state -> returning))
+        Membership before = transition(now -> now.isInCluster() ? now : new Membership.Joining(now));
+        return new JoinOperation(this, before instanceof Membership.Expelled expelled ? expelled.returning() : null)
                 .run()
-                .thenComposeAsync(isMember -> isMember ? joined(newLog) : retryJoin(newLog, before), thread);
+                .thenComposeAsync(isMember -> isMember ? joined(newLog) : retryJoin(newLog), thread);
     }
 
     private CompletableFuture<Void> joined(CommandLog newLog) {
-        NodeRef ref = member;
+        NodeRef ref = member();
         if (ref != null) {
             heartbeat.start(ref); // behind the surrender of the sessions that have moved
             Futures.forAll(parts.loops(), (loop, done) -> loop.execute(() -> loop.afterInput(done)))
@@ -527,10 +413,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                 .flushLoops()
                 .thenRunAsync(
                         () -> {
-                            if (kept != null) {
-                                kept.leave();
-                                kept.moved();
-                            }
+                            standalone.dropPersisted();
                             if (ref != null) {
                                 readiness.await(newLog, ref);
                             }
@@ -538,63 +421,25 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
                         thread);
     }
 
-    private CompletableFuture<Void> retryJoin(CommandLog newLog, Membership before) {
-        if (before != Membership.EXPELLED) {
-            moveTo(before);
-        }
+    private CompletableFuture<Void> retryJoin(CommandLog newLog) {
+        transition(now -> now instanceof Membership.Joining joining ? joining.fallback() : now);
         openGate();
         thread.schedule(() -> operations.submit(() -> join(newLog)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         return Operations.DONE;
     }
 
     /** A node that has lost its place in the cluster, or is to have one from its start, refuses new clients. */
-    private void openGate() {
-        if (membership == Membership.STANDALONE && !isToWait) {
+    void openGate() {
+        if (membership instanceof Membership.Standalone) {
             standalone.open();
         } else {
             parts.log().open(RefusingLog.INSTANCE, parts.log().node());
         }
     }
 
-    // ---- what this node keeps while it is alone
-
-    @Override
-    public void with(Consumer<BrokerState> action) {
-        parts.env().join(operations.submit(() -> {
-            if (membership.isInCluster()) {
-                action.accept(null);
-                return Operations.DONE;
-            }
-            return standalone.with(action);
-        }));
-    }
-
-    @Override
-    public void refill(Filler filler) {
-        parts.env().join(operations.submit(() -> {
-            if (membership.isInCluster()) {
-                return Operations.DONE;
-            }
-            parts.obligations().hold();
-            return standalone
-                    .seal()
-                    .thenRunAsync(
-                            () -> {
-                                standalone.refill(filler);
-                                openGate();
-                            },
-                            thread);
-        }));
-    }
-
-    @Override
-    public void settle() {
-        parts.obligations().release();
-    }
-
-    /** The journal that must have the command that was applied last before anybody hears of it, or null. */
-    Journal keptIn() {
-        return kept == null ? null : kept.awaited();
+    /** The state of this node while it is in no cluster. */
+    public StandaloneState standaloneState() {
+        return standalone;
     }
 
     /**
@@ -603,15 +448,13 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
      * @param waits false when the plug-in has been stopped, so that the node is to go on alone
      */
     public void waitForCluster(boolean waits) {
-        isToWait = waits && !isMember();
+        Membership before = transition(now -> now.waiting(waits));
         CompletableFuture<Void> done = operations.submit(() -> {
-            if (waits && membership == Membership.STANDALONE) {
+            if (waits && membership instanceof Membership.Waiting) {
                 LOG.warn("The cluster is not available yet; refusing clients until it is");
-                moveTo(Membership.WAITING);
                 return standalone.seal().thenRunAsync(this::openGate, thread);
             }
-            if (!waits && membership == Membership.WAITING) {
-                moveTo(Membership.STANDALONE);
+            if (before instanceof Membership.Waiting && membership instanceof Membership.Standalone) {
                 parts.log().close();
                 openGate();
                 LOG.info("Accepting clients in standalone mode");
@@ -628,22 +471,17 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         if (!membership.isInCluster()) {
             return Operations.DONE;
         }
-        NodeRef ref = replica.with(state -> {
-            moveTo(Membership.LEAVING);
-            leaver = member;
-            member = null;
-            return leaver;
-        });
+        Membership before = transition(Membership.Leaving::new);
         parts.side().setEverywhere(ClusterSide.Everywhere.HERE);
-        if (ref != null) {
-            return new LeaveOperation(this).run(ref, drain);
+        if (!(before instanceof Membership.Expelled expelled)) {
+            return new LeaveOperation(this).run(before.incarnation().orElseThrow(), drain);
         }
         parts.log().close();
         CompletableFuture<Void> closed =
                 drain ? parts.closeClients().apply(ReasonCode.SERVER_SHUTTING_DOWN) : Operations.DONE;
         return operations
                 .within(closed, FINISH_MILLIS)
-                .thenRunAsync(() -> becomeStandalone(drain ? List.of() : returning), thread);
+                .thenRunAsync(() -> becomeStandalone(drain ? List.of() : expelled.returning()), thread);
     }
 
     private void whenAppliedEverywhere(long index, SessionLoop loop, Runnable then) {
@@ -659,7 +497,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     private final class OwnFate implements StateObserver {
         @Override
         public void nodeGone(NodeRef node, Gone how) {
-            if (node.equals(member) && how == Gone.DOWN) {
+            if (node.equals(member()) && how == Gone.DOWN) {
                 replica.with(state -> {
                     declaredDown(state, node);
                     return null;
@@ -670,42 +508,42 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** The others think that this node is dead. Clean sessions that miss nothing keep their connections, and are imported again. */
     private void declaredDown(BrokerState before, NodeRef ref) {
-        moveTo(Membership.EXPELLED);
-        member = null;
+
         Map<Boolean, List<Imports.Session>> byLoss = Imports.of(before, ref, true).stream()
                 .collect(Collectors.partitioningBy(Imports.Session::missesMessages));
         byLoss.get(true).forEach(each -> reaper.missedMessages(each.client()));
-        returning = byLoss.get(false);
-        former = new FormerPlaces(before);
+        List<Imports.Session> returning = byLoss.get(false);
+        transition(now -> new Membership.Expelled(returning, new FormerPlaces(before), now.hasLeft()));
         LOG.warn("The cluster has declared this node down; rejoining with {} connected clients", returning.size());
         parts.log().close();
         // the current table may know who has got a client, but not what its previous node has not passed on
         PublisherHold.Hold hold = parts.publishers().begin(settings.nodeDownTimeout());
         replica.observeNothing();
-        CommandLog current = log;
+        CommandLog current = log();
         long limitMillis = settings.nodeDownTimeout().toMillis();
         operations.submit(() -> operations.then(operations.within(hold.inEffect(), limitMillis), () -> join(current)));
     }
 
     @Override
     public void replaced(BrokerState before, BrokerState now) {
-        NodeRef ref = member == null ? leaver : member;
+        NodeRef ref = membership.incarnation().orElse(null);
         // a log that begins again with an earlier state knows nothing of what sessions have gone by since
         if (ref != null && now.isUp(ref) && now.appliedIndex() >= before.appliedIndex()) {
-            former = new FormerPlaces(before);
-            installReplica(now, ref, List.of());
-        } else if (member != null) {
+            installReplica(now, ref, List.of(), Optional.of(new FormerPlaces(before)));
+        } else if (member() != null) {
             declaredDown(before, ref);
         } else {
             // the routing table stays at its index, so acknowledgements that depend on the skipped commands never count
-            Optional.ofNullable(leaveWatch).ifPresent(watch -> watch.goneAfter(before));
+            if (membership instanceof Membership.HandingOver leaving) {
+                leaving.watch().goneAfter(before);
+            }
             observe(new StateObserver() {});
         }
     }
 
     @Override
     public void orphaned(Command.Claim claim, CommandReply.Claimed granted) {
-        if (leaveWatch != null) {
+        if (membership instanceof Membership.HandingOver) {
             // NodeLeft ends the claim
             return;
         }
@@ -724,7 +562,8 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
     /** Reads the state of now while nothing is applied; any thread. */
     public <T> CompletionStage<T> read(Function<BrokerState, T> reader) {
         CompletableFuture<T> read = new CompletableFuture<>();
-        if (membership.isInCluster() || membership == Membership.LEAVING) {
+        Membership now = membership;
+        if (now.isInCluster() || now.isLeaving()) {
             thread.execute(() -> read.complete(replica.with(reader)));
         } else {
             standalone.read(state -> read.complete(reader.apply(state)));
@@ -734,15 +573,7 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
 
     /** The cluster as this node sees it. */
     public CompletionStage<ClusterView> view() {
-        return read(state -> Views.cluster(
-                state,
-                parts.nodeId(),
-                member != null,
-                log,
-                readiness.trouble(),
-                heartbeat.oneCopySeconds(),
-                settings().replicas().replicas(),
-                hasLeft));
+        return read(report::view);
     }
 
     /** Sets who says why there is no log although there is to be one; an empty text if there need be none. */
@@ -765,29 +596,9 @@ public final class Cluster implements StateReplica.Watcher, StandaloneState, Aut
         return hub;
     }
 
-    ReplicaMetrics copyFigures() {
-        return ReplicaMetrics.of(replica.copies(), member, hub.peers());
-    }
-
-    /** Figures for operators. */
+    /** Metrics for operators. */
     public Map<String, Long> gauges() {
-        Map<String, Long> all = new HashMap<>();
-        all.put("cluster.member", member == null ? 0L : 1L);
-        all.put("cluster.nodes", member == null ? 1L : hub.peers().size() + 1L);
-        all.put("cluster.applied", hub.applied());
-        all.put("cluster.detours", hub.detours());
-
-        // a session leaves a node in one step; the metric remains for those who read it
-        all.put("cluster.sessions.departing", 0L);
-        all.put("cluster.sessions.arriving", (long) inboxes.recovering());
-        ReplicaMetrics copies = copyFigures();
-        all.put("cluster.copies.one", copies.one());
-        all.put("cluster.copies.one.seconds", copies.one() == 0 ? 0 : heartbeat.oneCopySeconds());
-        all.put("cluster.copies.none", copies.none());
-        all.put("cluster.copies.lost", losses.recent());
-        all.put("cluster.commands.waiting", (long) replica.waiting());
-        all.put("cluster.commands.refused.clock", replica.ahead());
-        return all;
+        return report.gauges();
     }
 
     @Override

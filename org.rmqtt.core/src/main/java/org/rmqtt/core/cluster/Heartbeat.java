@@ -60,7 +60,7 @@ final class Heartbeat {
         }
         try {
             OptionalLong unreached = cluster.liveness.giveWay(log.status(), timeout);
-            tell(AbsentLog.millisLeft(update));
+            tell(Math.max(AbsentLog.millisLeft(update), log.status().isRestarting() ? timeout / 1_000_000 : 0));
             unreached.ifPresent(node -> {
                 LOG.warn("Node {} is alive, but its Raft port is unreachable from here; transferring leadership", node);
                 log.stepDown();
@@ -84,17 +84,27 @@ final class Heartbeat {
                 cluster.inboxes.setPolicy(cluster.settings().replicas().forMembers(members));
             }
             cluster.inboxes.look();
-            if (cluster.copyFigures().one() == 0) {
+            if (cluster.report.replicas().one() == 0) {
                 twoCopiesNanos = cluster.parts.env().nanoTime();
             }
+            cluster.probe.check(member, log);
             raiseLevel(status);
             watchQuorum(log, timeout);
             reconciler.reconcile(cluster.replica, member);
         } catch (RuntimeException e) {
             LOG.error("Periodic cluster health check failed", e);
         }
-        cluster.thread.schedule(
-                () -> beat(member), Math.min(timeout / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+        cluster.thread.schedule(() -> beat(member), intervalMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    long intervalMillis() {
+        return TimeUnit.NANOSECONDS.toMillis(
+                Math.min(cluster.settings().nodeDownTimeout().toNanos() / BEATS_PER_TIMEOUT, LONGEST_PAUSE_NANOS));
+    }
+
+    /** See {@link Isolation#catchUp}. */
+    boolean catchUp() {
+        return isolation.catchUp();
     }
 
     /** Waits for every member, not only for those that are up: a node that has left may still be handing its sessions over. */
@@ -147,7 +157,7 @@ final class Heartbeat {
 
     private void watchQuorum(CommandLog log, long timeout) {
         long now = cluster.parts.env().nanoTime();
-        if (log.status().leaderId() != 0 || AbsentLog.millisLeft(log) > 0) {
+        if (log.status().leaderId() != 0 || log.status().isRestarting() || AbsentLog.millisLeft(log) > 0) {
             lastQuorumNanos = now;
         } else if (cluster.settings().closeOnIsolation() && now - lastQuorumNanos > timeout) {
             LOG.warn("No leader for {} ms; disconnecting clients", timeout / 1_000_000);

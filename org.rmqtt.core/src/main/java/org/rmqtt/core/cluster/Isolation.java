@@ -64,4 +64,16 @@ final class Isolation {
             log.barrier().whenComplete((reached, failure) -> publishers.end(hold.number()));
         }
     }
+
+    /** A session loop was paused: suspends reading until this node has caught up. False if it is in no cluster. Any thread. */
+    boolean catchUp() {
+        CommandLog log = cluster.log();
+        if (!cluster.isMember() || log == null) {
+            return false;
+        }
+        PublisherHold publishers = cluster.parts.publishers();
+        publishers.beginUnlessHeld(limit()).ifPresent(hold -> log.barrier()
+                .whenComplete((reached, failure) -> publishers.end(hold.number())));
+        return true;
+    }
 }

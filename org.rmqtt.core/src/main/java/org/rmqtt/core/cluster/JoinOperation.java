@@ -79,7 +79,12 @@ final class JoinOperation {
                         .consult(cluster.replica.with(BrokerState::timeMillis))
                         .thenComposeAsync(consulted -> register(), cluster.thread)
                 : register();
-        return ifSuccessful(ifSuccessful(registered, this::importSessions), this::install);
+        return ifSuccessful(registered, () -> {
+            CompletableFuture<Boolean> installed =
+                    ifSuccessful(operations.then(Operations.DONE, this::importSessions), this::install);
+            cluster.joinHeartbeat.sendUntil(installed, cluster.heartbeat.intervalMillis());
+            return installed;
+        });
     }
 
     private CompletableFuture<Boolean> ifSuccessful(

@@ -99,10 +99,10 @@ final class LeaveOperation {
 
     private CompletableFuture<?> disconnectClients() {
         if (!isEnding) {
-            return Operations.DONE;
+            return stepDown();
         }
         return operations.inOrder(List.of(
-                cluster::finishOnce,
+                cluster.clientDrain::finish,
                 () -> operations.within(parts.closeClients().apply(ReasonCode.SERVER_SHUTTING_DOWN), CLIENTS_MILLIS),
                 () -> operations.within(Futures.flush(parts.loops()), operations.millisUntil(deadline))));
     }
@@ -119,11 +119,31 @@ final class LeaveOperation {
         barrier = new LeaveBarrier(cluster.hub.peers().stream().map(NodeRef::id).toList());
         LeaveWatch watch =
                 new LeaveWatch(self, () -> cluster.replica.with(state -> Imports.of(state, self, true)), barrier);
-        cluster.watchLeave(watch, barrier);
+        cluster.watchLeave(self, watch, barrier);
         Command left = new Command.NodeLeft(self, !isEnding, parts.env().currentTimeMillis());
-        return operations
-                .ask(cluster.replica, left, Math.min(NOTICE_MILLIS, operations.millisUntil(deadline)))
+        long limit = operations.in(Math.min(NOTICE_MILLIS, operations.millisUntil(deadline)));
+        return mayAnnounce(limit)
+                .thenComposeAsync(
+                        may -> may
+                                ? operations.ask(cluster.replica, left, operations.millisUntil(limit))
+                                : CompletableFuture.<CommandReply>completedFuture(null),
+                        cluster.thread)
                 .thenComposeAsync(reply -> announced(reply, watch), cluster.thread);
+    }
+
+    /** Without a quorum, NodeLeft could be committed much later, and give away the sessions that this node has continued alone. */
+    private CompletableFuture<Boolean> mayAnnounce(long limit) {
+        CommandLog log = cluster.log();
+        if (isEnding || log == null || log instanceof AbsentLog) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return parts.env()
+                .withTimeout(
+                        log.barrier()
+                                .handle((reached, failure) -> failure == null)
+                                .toCompletableFuture(),
+                        false,
+                        operations.millisUntil(limit));
     }
 
     private CompletableFuture<Void> announced(CommandReply reply, LeaveWatch watch) {

@@ -77,6 +77,11 @@ final class Liveness implements StateObserver {
         }
     }
 
+    /** A node is alive, but is still importing its sessions. */
+    void onJoining(long node) {
+        heard.compute(node, (id, last) -> new Heard(hub.env().nanoTime(), last == null ? null : last.reachable()));
+    }
+
     private boolean isExcused(long node) {
         Long until = awayUntil.get(node);
         return until != null && until - hub.env().nanoTime() > 0;
@@ -132,7 +137,11 @@ final class Liveness implements StateObserver {
                 continue;
             }
             long silent = status.silentMillis().getOrDefault(node.id(), 0L);
-            if (silent > timeoutMillis || isDeafTo(node.id(), timeoutNanos)) {
+            if (!status.members().isEmpty()
+                    && status.members().stream().noneMatch(member -> member.nodeId() == node.id())) {
+                LOG.warn("Node {} is declared down: it is not a member of the Raft cluster", node.id());
+                dead.add(node);
+            } else if (silent > timeoutMillis || isDeafTo(node.id(), timeoutNanos)) {
                 LOG.warn(
                         "Node {} is declared down: no Raft contact for {} ms; node-to-node heartbeats {}",
                         node.id(),

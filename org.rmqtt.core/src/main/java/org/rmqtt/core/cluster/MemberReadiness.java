@@ -40,13 +40,32 @@ final class MemberReadiness {
         }
     }
 
-    /** What is missing, as far as the log does not say it itself, or an empty text; any thread. */
+    /** Why the node cannot admit clients, unless the log reports that itself; empty if it can. Any thread. */
     String trouble() {
-        if (cluster.log() == null) {
-            return plugIn.get();
+        CommandLog log = cluster.log();
+        Membership membership = cluster.membership();
+        if (log == null) {
+            String reported = plugIn.get();
+            if (!reported.isEmpty()) {
+                return reported;
+            } else if (membership instanceof Membership.Waiting) {
+                return "this node is waiting for its cluster";
+            }
+            return membership.hasLeft() && cluster.drainsOnStop()
+                    ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""
+                    : "";
+        } else if (membership instanceof Membership.Expelled) {
+            return "this node was declared down, and is rejoining";
+        } else if (membership instanceof Membership.Joining || membership instanceof Membership.Waiting) {
+            return "this node is joining the cluster";
+        } else if (!(membership instanceof Membership.Member)) {
+            return "";
+        } else if (cluster.probe.isStalled()) {
+            long leader = log.status().leaderId();
+            return leader == 0
+                    ? "no leader is elected"
+                    : "the leader, node " + leader + ", has committed no command of this node for 10 s";
         }
-        return cluster.member() == null || cluster.retainedSync.wasWhole()
-                ? ""
-                : "retained messages are still being replicated from other nodes";
+        return cluster.retainedSync.wasWhole() ? "" : "retained messages are still being replicated from other nodes";
     }
 }

@@ -1,6 +1,7 @@
 package org.rmqtt.core.cluster;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -35,6 +36,14 @@ public final class PublisherHold {
         current.set(hold);
         env.schedule(() -> end(hold), limit.toMillis());
         return new Hold(hold, tell());
+    }
+
+    /** The same without replacing a hold. Each loop is told in either case. */
+    Optional<Hold> beginUnlessHeld(Duration limit) {
+        long hold = last.incrementAndGet();
+        boolean hasBegun = current.compareAndSet(0, hold);
+        env.schedule(() -> end(hold), limit.toMillis());
+        return Optional.of(new Hold(hold, tell())).filter(begun -> hasBegun);
     }
 
     /** Ends a hold unless another one has replaced it. */

@@ -1,13 +1,17 @@
 package org.rmqtt.core.cluster;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.log.LocalLog;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.BrokerState;
@@ -19,8 +23,8 @@ import org.rmqtt.core.state.StateObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read}. */
-final class StandaloneLog {
+/** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read} and the public methods. */
+final class StandaloneLog implements StandaloneState {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
     private static final long LOOPS_MILLIS = 10_000;
 
@@ -38,6 +42,10 @@ final class StandaloneLog {
     /** Sessions with epochs up to this one are from an earlier process, and their clients have not returned. */
     private long unclaimedUpTo;
 
+    // set before the first state is installed
+    private Optional<PersistentClients> persistence = Optional.empty();
+    private Function<BrokerState, StateObserver> observer = next -> new StateObserver() {};
+
     StandaloneLog(Cluster cluster) {
         this.cluster = cluster;
         this.parts = cluster.parts;
@@ -48,9 +56,45 @@ final class StandaloneLog {
         log.execute(() -> reader.accept(readable));
     }
 
-    /** Runs an action on the state while nothing is applied. */
-    CompletableFuture<Void> with(Consumer<BrokerState> action) {
-        return CompletableFuture.runAsync(() -> action.accept(state), log::execute);
+    void persistWith(PersistentClients clients) {
+        persistence = Optional.of(clients);
+    }
+
+    void observeWith(Function<BrokerState, StateObserver> newObserver) {
+        observer = newObserver;
+    }
+
+    /** The cluster's state has the sessions now. */
+    void dropPersisted() {
+        persistence.ifPresent(PersistentClients::leave);
+        persistence.ifPresent(PersistentClients::moved);
+    }
+
+    @Override
+    public void with(Consumer<BrokerState> action) {
+        parts.env().join(cluster.operations.submit(() -> {
+            if (cluster.isMember()) {
+                action.accept(null);
+                return Operations.DONE;
+            }
+            return CompletableFuture.runAsync(() -> action.accept(state), log::execute);
+        }));
+    }
+
+    @Override
+    public void refill(Filler filler) {
+        parts.env().join(cluster.operations.submit(() -> {
+            if (cluster.isMember()) {
+                return Operations.DONE;
+            }
+            parts.obligations().hold();
+            return seal().thenRunAsync(() -> recover(filler), cluster.thread);
+        }));
+    }
+
+    @Override
+    public void settle() {
+        parts.obligations().release();
     }
 
     /** Lets commands through to this log. */
@@ -64,7 +108,9 @@ final class StandaloneLog {
     }
 
     private void renewLog() {
-        log = new LocalLog(state, () -> parts.counters().add(Counter.COMMAND_BUSY), cluster::keptIn);
+        log = new LocalLog(state, () -> parts.counters().add(Counter.COMMAND_BUSY), () -> persistence
+                .map(PersistentClients::awaited)
+                .orElse(null));
         readable = state;
         isSealed = false;
     }
@@ -132,7 +178,7 @@ final class StandaloneLog {
     }
 
     /** Starts over with what an earlier process has left, and the current sessions beside it; the log must be sealed. */
-    void refill(StandaloneState.Filler filler) {
+    private void recover(Filler filler) {
         List<Imports.Session> here = sessions();
         Set<String> known = here.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());
         List<Obligation> wills = dueWills();
@@ -140,12 +186,22 @@ final class StandaloneLog {
         filler.fill(state, self, known::contains);
         unclaimedUpTo = state.appliedIndex();
         importAll(here);
-        cluster.installAlone(state, wills);
+        install(wills);
+        cluster.openGate();
     }
 
     /** Puts the state of {@link #reset} behind the broker. */
     void install() {
-        cluster.installAlone(state, List.of());
+        install(List.of());
+    }
+
+    private void install(List<Obligation> wills) {
+        List<StateObserver> after = new ArrayList<>(List.of(cluster.reaper, observer.apply(state)));
+        persistence.ifPresent(clients -> clients.follow(state));
+        persistence.ifPresent(after::add);
+        state.observe(cluster.installer.install(state, List.of(), after, () -> {}));
+        parts.obligations().reset(state, wills);
+        persistence.ifPresent(PersistentClients::moved);
     }
 
     /** The new state is sealed: readers go on with the previous one until {@link #open}. */

@@ -2,7 +2,10 @@ package org.rmqtt.core.cluster;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Futures;
@@ -20,6 +23,9 @@ final class Witnesses {
 
     private final ClusterClock clock;
     private final StorageIdentity storage;
+    /** The nodes whose clocks are being measured. */
+    private final Set<Long> measuring = ConcurrentHashMap.newKeySet();
+
     private volatile PeerNetwork network;
 
     /** Confined to the cluster's thread. */
@@ -64,7 +70,13 @@ final class Witnesses {
 
     /** A heartbeat has come; any thread. */
     void onHeartbeat(long node, HeartbeatProto heartbeat) {
-        clock.observe(node, heartbeat.getWallMillis());
+        PeerNetwork current = network;
+        if (heartbeat.getWallMillis() != 0
+                && !clock.confirm(node, heartbeat.getWallMillis())
+                && current != null
+                && measuring.add(node)) {
+            ask(current, node).whenComplete((witness, failure) -> measuring.remove(node));
+        }
         storage.witness(node, new StorageIdentity.Version(heartbeat.getStore(), heartbeat.getStoreVersion()));
     }
 
@@ -78,25 +90,35 @@ final class Witnesses {
         if (current == null) {
             return Operations.DONE;
         }
-        return Futures.forAll(List.copyOf(current.peers()), (node, done) -> clock.withTimeout(
-                        current.ask(node, SUBJECT, new byte[0])
-                                .exceptionally(failure -> null)
-                                .toCompletableFuture(),
-                        null,
-                        ANSWER_MILLIS)
-                .thenAccept(answer -> learn(node, answer))
+        return Futures.forAll(List.copyOf(current.peers()), (node, done) -> ask(current, node)
+                .thenAccept(witness -> storage.compare(
+                        node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion())))
                 .whenComplete((learnt, failure) -> done.run()));
     }
 
-    /** A node of release b10a2f72 does not answer. */
-    private void learn(long node, byte[] answer) {
+    /** Measures a node's clock. The round trip bounds the error, and may exceed the timeout in an overloaded process. */
+    private CompletableFuture<WitnessProto> ask(PeerNetwork current, long node) {
+        long start = clock.nanoTime();
+        CompletableFuture<byte[]> response = current.ask(node, SUBJECT, new byte[0])
+                .exceptionally(failure -> new byte[0])
+                .toCompletableFuture();
+        return clock.withTimeout(response, new byte[0], ANSWER_MILLIS).thenApply(bytes -> {
+            WitnessProto witness = parse(node, bytes);
+            if (clock.nanoTime() - start <= TimeUnit.MILLISECONDS.toNanos(ANSWER_MILLIS)) {
+                clock.adopt(witness.getClusterMillis());
+                clock.observe(node, witness.getWallMillis());
+            }
+            return witness;
+        });
+    }
+
+    /** The response is empty if the request has failed, as it does with a node of release b10a2f72. */
+    private static WitnessProto parse(long node, byte[] response) {
         try {
-            WitnessProto witness = answer == null ? WitnessProto.getDefaultInstance() : WitnessProto.parseFrom(answer);
-            clock.adopt(witness.getClusterMillis());
-            clock.observe(node, witness.getWallMillis());
-            storage.compare(node, new StorageIdentity.Version(witness.getStore(), witness.getStoreVersion()));
+            return WitnessProto.parseFrom(response);
         } catch (InvalidProtocolBufferException e) {
             LOG.error("Cannot parse the response from node {}: {}", node, e.getMessage());
+            return WitnessProto.getDefaultInstance();
         }
     }
 }

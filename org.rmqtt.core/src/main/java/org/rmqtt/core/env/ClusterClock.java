@@ -73,7 +73,22 @@ public final class ClusterClock implements Environment {
         loggedMillis = millis;
     }
 
-    /** Another node has said what its wall clock shows; 0 if it has not. */
+    /**
+     * A heartbeat with a node's wall clock has arrived. It may have been delayed, so it can only confirm the last measurement.
+     *
+     * @return false if the node's clock must be measured
+     */
+    public synchronized boolean confirm(long node, long itsMillis) {
+        Peer peer = peers.get(node);
+        long expected = peer == null ? wallMillis() : monotonicMillis() + peer.offset();
+        boolean agrees = Math.abs(itsMillis - expected) <= TOLERANCE_MILLIS / 2;
+        if (agrees) {
+            observe(node, expected);
+        }
+        return agrees;
+    }
+
+    /** Another node's wall clock has been measured; 0 if it has not responded. */
     public synchronized void observe(long node, long itsMillis) {
         if (itsMillis == 0) {
             return;

@@ -24,7 +24,8 @@ final class Rebase {
                     c.maxQueue(),
                     c.timeMillis(),
                     List.of(),
-                    c.claimant());
+                    c.claimant(),
+                    c.seenIndex());
         } else if (command instanceof Command.Subscribe c) {
             return new Command.Subscribe(node, c.clientId(), epoch, c.number(), c.filters(), c.report());
         } else if (command instanceof Command.Unsubscribe c) {

@@ -66,6 +66,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private final List<Answer> answers = new ArrayList<>();
     private long aheadSaid;
     private volatile long applied;
+    private volatile long committedNanos;
     private volatile BrokerState state = new BrokerState(NOBODY);
     private StateObserver observer = NOBODY;
     private Watcher watcher;
@@ -196,6 +197,9 @@ public final class StateReplica implements StateMachine, StateLog {
         for (Answer answer : answers) {
             answer(answer.entry(), answer.reply());
         }
+        if (!answers.isEmpty()) {
+            committedNanos = env.nanoTime();
+        }
         answers.clear();
     }
 
@@ -314,12 +318,13 @@ public final class StateReplica implements StateMachine, StateLog {
 
     /** A back-up has no queues: its sessions are to continue with their subscriptions, and not to be ended as lost. */
     @Override
-    public void convertBackup(InputStream in, OutputStream out) throws IOException {
+    public Set<Long> convertBackup(InputStream in, OutputStream out, long nodeId) throws IOException {
         BrokerState backup = BrokerState.read(in, NOBODY);
-        backup.forgetStores();
+        Set<Long> others = backup.restoreOn(nodeId);
         try (StateImage image = backup.capture()) {
             image.writeTo(out);
         }
+        return others;
     }
 
     @Override
@@ -478,5 +483,15 @@ public final class StateReplica implements StateMachine, StateLog {
     /** How many commands wait for a reply. */
     public int waiting() {
         return pending.size();
+    }
+
+    /** When a command of this process was last applied; any thread. */
+    public long committedNanos() {
+        return committedNanos;
+    }
+
+    /** The current read model; call it inside {@link #with}. */
+    public StateObserver observer() {
+        return observer;
     }
 }

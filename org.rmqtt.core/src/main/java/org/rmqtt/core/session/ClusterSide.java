@@ -2,6 +2,8 @@ package org.rmqtt.core.session;
 
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.env.Environment;
 
@@ -29,6 +31,8 @@ public final class ClusterSide {
     private volatile Everywhere everywhere = Everywhere.HERE;
     private volatile Inboxes inboxes = Inboxes.NONE;
     private volatile SessionFetcher fetcher;
+    private volatile LongSupplier appliedIndex = () -> 0;
+    private volatile BooleanSupplier catchUp = () -> false;
 
     /** No cluster yet. */
     public ClusterSide(Environment env) {
@@ -96,5 +100,21 @@ public final class ClusterSide {
     /** Null unless this node is one of a broadcast cluster. */
     public SessionFetcher fetcher() {
         return fetcher;
+    }
+
+    /** Sets the sources of {@link #appliedIndex} and {@link #catchUp}. */
+    public void followLog(LongSupplier newAppliedIndex, BooleanSupplier newCatchUp) {
+        appliedIndex = newAppliedIndex;
+        catchUp = newCatchUp;
+    }
+
+    /** The log index that the routing table reflects. */
+    public long appliedIndex() {
+        return appliedIndex.getAsLong();
+    }
+
+    /** Suspends reading from clients until this node has applied all committed commands; false if it is in no Raft cluster. */
+    public boolean catchUp() {
+        return catchUp.getAsBoolean();
     }
 }

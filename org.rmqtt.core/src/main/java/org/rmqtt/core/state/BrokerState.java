@@ -7,6 +7,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SortedSet;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply.Reason;
 
@@ -38,9 +41,10 @@ public final class BrokerState {
      * 2   a command that is far ahead of the leader's clock is refused
      * 3   the state names the nodes that keep the inbox of each persistent session, see {@link InboxRules}
      * 4   the state has the cluster configuration, and the {@link Ownership} of each session
+     * 5   a delayed claim, or the import of a returning node, does not override a newer claim
      * </pre>
      */
-    public static final int LEVEL = 4;
+    public static final int LEVEL = 5;
 
     /** The first level with {@link InboxPlace}s. */
     public static final int KEEPS_INBOXES = 3;
@@ -50,6 +54,11 @@ public final class BrokerState {
 
     /** Where a standalone log begins. No cluster's log gets there, so an index of one log means nothing in the other. */
     public static final long FIRST_STANDALONE_INDEX = 1L << 62;
+
+    static final int FENCES_CLAIMS = 5;
+
+    /** A journal may be newer than the backup of the state, so a restored log skips the indexes that it may contain. */
+    private static final long RESTORE_GAP = 1L << 24;
 
     private static final int REFUSES_AHEAD = 2;
 
@@ -308,8 +317,23 @@ public final class BrokerState {
         return data.obligations.pendingWill(clientId);
     }
 
-    /** The next storage that each node announces is taken for the one that it has had; only before the state is in use. */
-    public void forgetStores() {
+    /**
+     * Turns a backup into the first state of a new cluster. No node is up, and the next storage that each announces counts as its
+     * previous one. If the restoring node is not in the backup, it gets all sessions.
+     *
+     * @return the other nodes that have replicas
+     */
+    public SortedSet<Long> restoreOn(long nodeId) {
+        boolean isKnown = data.stores.containsKey(nodeId);
         data.stores.clear();
+        skip(data.appliedIndex + RESTORE_GAP);
+        nodes().forEach(node -> apply(data.appliedIndex + 1, new Command.NodeDown(node, data.timeMillis)));
+        if (!isKnown) {
+            inboxes.placeAllOn(nodeId);
+        }
+        return copies().keySet().stream()
+                .flatMap(Set::stream)
+                .filter(node -> node != nodeId)
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 }

@@ -35,6 +35,9 @@ final class ClientRules {
             return granted;
         }
         ClientRecord client = data.clients.get(command.clientId());
+        if (client != null && command.seenIndex() != 0 && isClaimedAfter(client, command.seenIndex())) {
+            return new CommandReply.Refused(Reason.CONTESTED);
+        }
         Claimant claimant = data.recordsIdentities() ? command.claimant() : Claimant.NONE;
         if (client != null && client.ownership.refuses(claimant)) {
             return new CommandReply.Refused(Reason.OTHER_IDENTITY);
@@ -78,6 +81,13 @@ final class ClientRules {
         return reply;
     }
 
+    /** An index beyond this log is from a standalone log, whose node has seen no claim of this one. */
+    private boolean isClaimedAfter(ClientRecord client, long index) {
+        return data.fencesClaims()
+                && client.claimReply instanceof CommandReply.Claimed last
+                && (last.epoch() > index || index >= data.appliedIndex);
+    }
+
     private void take(ClientRecord client, NodeRef owner, long connectionId, CommandReply reply) {
         data.obligations.dropExpiry(client.clientId());
         client.ownedBy(owner, data.appliedIndex);
@@ -112,7 +122,8 @@ final class ClientRules {
             // others have gone on with its inbox: what the returning node holds has nothing to say
             return new CommandReply.Refused(Reason.NOT_APPLICABLE);
         }
-        if (client != null && !wins(command, client)) {
+        // NodeDown removed the clean sessions of a returning node, so any claim is newer than their connections
+        if (client != null && (!wins(command, client) || (command.returning() && isClaimedAfter(client, 0)))) {
             return new CommandReply.Imported(client.epoch, client.owner.id(), -1);
         }
         NodeRef old = client == null ? null : client.owner;

@@ -75,7 +75,7 @@ public sealed interface Command {
 
     /**
      * A client has connected: its id belongs to the node from this index on, and the index is the epoch. A later claim
-     * always wins [MQTT-3.1.4-2].
+     * wins [MQTT-3.1.4-2].
      *
      * @param origin who submits
      * @param clientId the client
@@ -87,6 +87,7 @@ public sealed interface Command {
      * @param timeMillis when
      * @param silent nodes that the submitter does not hear: if it keeps a copy of the inbox itself, theirs count no longer
      * @param claimant who the client is
+     * @param seenIndex the claim is refused if the client has been claimed after this index; 0 makes it unconditional
      */
     record Claim(
             NodeRef origin,
@@ -98,7 +99,8 @@ public sealed interface Command {
             int maxQueue,
             long timeMillis,
             List<Long> silent,
-            Claimant claimant)
+            Claimant claimant,
+            long seenIndex)
             implements FromNode, Timed {
         /** A claim of a node that hears all others, which leaves the ownership of the session as it is. */
         public Claim(
@@ -120,7 +122,8 @@ public sealed interface Command {
                     maxQueue,
                     timeMillis,
                     List.of(),
-                    Claimant.NONE);
+                    Claimant.NONE,
+                    0);
         }
     }
 

@@ -147,6 +147,7 @@ public final class CommandCodec {
                 .setExpirySeconds(command.expirySeconds())
                 .setMaxQueue(command.maxQueue())
                 .addAllSilent(command.silent())
+                .setSeenIndex(command.seenIndex())
                 .setIdentity(command.claimant().identity())
                 .setTakeoverValue(command.claimant().takeover().ordinal());
         if (command.will() != null) {
@@ -250,7 +251,8 @@ public final class CommandCodec {
                 proto.getMaxQueue(),
                 time,
                 List.copyOf(proto.getSilentList()),
-                new Claimant(proto.getIdentity(), Claimant.Takeover.values()[proto.getTakeoverValue()]));
+                new Claimant(proto.getIdentity(), Claimant.Takeover.values()[proto.getTakeoverValue()]),
+                proto.getSeenIndex());
     }
 
     private static List<Command.Inbox> inboxesOf(List<InboxProto> protos) {

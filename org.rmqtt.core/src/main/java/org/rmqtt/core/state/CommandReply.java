@@ -130,6 +130,8 @@ public sealed interface CommandReply {
         /** Another identity holds the session. */
         OTHER_IDENTITY,
         /** The cluster configuration would exceed its size limit. */
-        FULL
+        FULL,
+        /** The client has a claim that the submitter had not seen when the CONNECT arrived. */
+        CONTESTED
     }
 }

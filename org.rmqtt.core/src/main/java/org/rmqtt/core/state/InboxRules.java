@@ -132,6 +132,12 @@ final class InboxRules {
         }
     }
 
+    /** Makes a node the only replica of every inbox. */
+    void placeAllOn(long node) {
+        withInbox(place -> true)
+                .forEach(client -> place(client, client.inbox.keptBy(List.of(node), data.appliedIndex)));
+    }
+
     private void forget(long node) {
         List<Long> gone = List.of(node);
         withInbox(place -> place.copies().contains(node)).forEach(client -> {

@@ -46,6 +46,10 @@ final class StateData {
         return level >= BrokerState.SHARES_SETTINGS || appliedIndex >= BrokerState.FIRST_STANDALONE_INDEX;
     }
 
+    boolean fencesClaims() {
+        return level >= BrokerState.FENCES_CLAIMS || appliedIndex >= BrokerState.FIRST_STANDALONE_INDEX;
+    }
+
     boolean isUp(NodeRef node) {
         NodeRecord record = nodes.get(node.id());
         return record != null && record.ref().equals(node);

@@ -129,4 +129,14 @@ class ClusterClockTest {
 
         assertThat(error()).isZero();
     }
+
+    @Test
+    void heartbeatsThatFallFurtherAndFurtherBehindDoNotMoveTheClock() {
+        for (long delay = 0; delay <= 12_000; delay += 400) {
+            now += 1000;
+            assertThat(clock.confirm(2, now - delay)).isEqualTo(delay <= 400);
+            clock.confirm(3, now - delay);
+            assertThat(error()).isZero();
+        }
+    }
 }

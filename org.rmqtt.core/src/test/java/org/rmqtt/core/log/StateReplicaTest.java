@@ -12,6 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.StateMachine;
@@ -102,8 +104,9 @@ class StateReplicaTest {
                 .isEqualTo(1);
     }
 
-    @Test
-    void aSessionOfABackupKeepsItsReplicasOnANodeWithAnotherDisk() throws IOException {
+    @ParameterizedTest
+    @ValueSource(longs = {1, 354808857})
+    void aSessionOfABackupContinuesOnANodeWithAnotherDiskOrId(long node) throws IOException {
         Command.NodeUp up = new Command.NodeUp(1, 1, 1, BrokerState.LEVEL, 0, 100);
         Command.Claim claim = new Command.Claim(new Command.NodeRef(1, 1), "c", 1, false, 100, null, 10, 0);
         List.of(up, new Command.SetLevel(BrokerState.LEVEL), up, claim)
@@ -114,10 +117,12 @@ class StateReplicaTest {
         }
         ByteArrayOutputStream first = new ByteArrayOutputStream();
 
-        replica.convertBackup(new ByteArrayInputStream(backup.toByteArray()), first);
+        replica.convertBackup(new ByteArrayInputStream(backup.toByteArray()), first, node);
         replica.restore(new ByteArrayInputStream(first.toByteArray()));
-        replica.apply(entry(new Command.NodeUp(1, 2, 1, BrokerState.LEVEL, 0, 200)), 0);
+        replica.apply(entry(new Command.NodeUp(node, 2, 1, BrokerState.LEVEL, 0, 200)), 0);
 
-        assertThat(replica.client("c").inbox().copies()).containsExactly(1L);
+        assertThat(replica.client("c").inbox().copies()).containsExactly(node);
+        assertThat(replica.with(BrokerState::nodes)).extracting(NodeRef::id).containsExactly(node);
+        assertThat(replica.client("c").owner().id()).isEqualTo(node);
     }
 }

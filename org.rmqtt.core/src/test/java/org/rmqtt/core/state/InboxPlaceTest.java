@@ -50,7 +50,8 @@ class InboxPlaceTest {
     }
 
     private InboxPlace claim(long node, boolean cleanStart, Long... silent) {
-        apply(new Command.Claim(node(node), "c", index, cleanStart, 100, null, 10, 0, List.of(silent), Claimant.NONE));
+        apply(new Command.Claim(
+                node(node), "c", index, cleanStart, 100, null, 10, 0, List.of(silent), Claimant.NONE, 0));
         return place();
     }
 

@@ -30,7 +30,7 @@ class OwnershipTest {
 
     private CommandReply claim(long identity, Takeover takeover) {
         return apply(new Command.Claim(
-                node, "c", index, false, 600, null, 10, 1000 + index, List.of(), new Claimant(identity, takeover)));
+                node, "c", index, false, 600, null, 10, 1000 + index, List.of(), new Claimant(identity, takeover), 0));
     }
 
     private boolean resumes(long identity, Takeover takeover) {
@@ -71,7 +71,8 @@ class OwnershipTest {
                     10,
                     1000 + index,
                     List.of(),
-                    new Claimant(BOB, Takeover.INHERIT)));
+                    new Claimant(BOB, Takeover.INHERIT),
+                    0));
         }
         assertThat(resumes(ALICE, Takeover.INHERIT)).isFalse();
         assertThat(resumes(ALICE, Takeover.INHERIT)).isTrue();

@@ -97,6 +97,7 @@ import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.PluginActions;
 import org.rmqtt.http.api.watch.AlarmBoard;
 import org.rmqtt.http.api.watch.ClientErrors;
+import org.rmqtt.http.api.watch.ConnectionLimitWatch;
 import org.rmqtt.http.api.watch.DropWatch;
 import org.rmqtt.http.api.watch.Finding;
 import org.rmqtt.http.api.watch.HealthChecks;
@@ -195,7 +196,13 @@ public final class HttpApi implements ConfigurationListener {
         PluginActions plugins =
                 new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
-        health = new Health(runtime, () -> listeners, readiness, data, () -> plugins.isListed(NodeQueries.RAFT));
+        health = new Health(
+                runtime,
+                () -> listeners,
+                readiness,
+                data,
+                () -> plugins.isListed(NodeQueries.RAFT),
+                plugins::configuredListeners);
         TaskFigures tasks = new TaskFigures(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
         NodeActions actions = new NodeActions(
@@ -258,6 +265,7 @@ public final class HttpApi implements ConfigurationListener {
     private Supplier<List<Finding>> findings(PluginRegistry registry, Path data) {
         NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
         PeerWatch peers = new PeerWatch(queries, tokens);
+        ConnectionLimitWatch limits = new ConnectionLimitWatch();
         DropWatch drops = new DropWatch(
                 System.currentTimeMillis(),
                 runtime.counters(),
@@ -265,6 +273,7 @@ public final class HttpApi implements ConfigurationListener {
         return () -> {
             List<Finding> found = new ArrayList<>(peers.look());
             found.addAll(node.look());
+            found.addAll(limits.check(listeners, System.nanoTime()));
             alarmSources.forEach(source -> source.conditions().forEach(each -> found.add(Finding.of(each))));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;

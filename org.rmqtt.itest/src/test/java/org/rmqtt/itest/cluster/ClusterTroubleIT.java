@@ -17,6 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
@@ -230,19 +231,22 @@ class ClusterTroubleIT {
     }
 
     @Test
-    void theProcessEndsWhenItHasBeenUnavailableAsOftenAsConfiguredAndNotBefore() throws Exception {
+    void theProcessExitsWhenItsClusterHasFailedButNotWhileItForms() throws Exception {
         nodes = new ClusterNodes(directory, 1);
         String others = ", \"2@no-such-host.invalid:5363\", \"3@127.0.0.1:1\"]";
         nodes.key("node_grpc_addrs", "[\"1@127.0.0.1:" + nodes.nodePort(1) + "\"" + others)
                 .key("raft_peer_addrs", "[\"1@127.0.0.1:" + nodes.raftPort(1) + "\"" + others)
-                .key("health.unavailable_check_interval", "\"2s\"")
+                .key("health.unavailable_check_interval", "\"100ms\"")
                 .key("health.max_continuous_unavailable_count", "4")
                 .key("health.exit_on_node_unavailable", "true")
                 .key("health.exit_code", "77");
         nodes.launch(1);
         nodes.await(1, "waiting for node 2, 3 to form a cluster");
         nodes.node(1).awaitLine(line -> line.contains("no-such-host.invalid"));
-        nodes.await(1, "was unavailable in 4 consecutive health checks");
+        try (ServerSocket taken = occupy(BrokerProcess.freePort())) {
+            nodes.change(1, "node_grpc_addrs", "[\"1@127.0.0.1:" + taken.getLocalPort() + "\"" + others);
+            nodes.await(1, "was unavailable in 4 consecutive health checks (failed to bind");
+        }
         assertThat(nodes.node(1).awaitExit()).isEqualTo(77);
     }
 }

@@ -52,6 +52,7 @@ class DisasterIT {
             client.subscribe("d/#", 1);
             nodes.kill(2);
             untilItSays("is now the only member of cluster", "recover", "--yes-lose-uncommitted");
+            nodes.await(1, "Node 2 is declared down");
             // commands may fail at once for a moment after those that failed before
             until("a subscription is granted", () -> client.subscribe("more", 1) == 1);
             client.publish("d/1", "still subscribed", 1);

@@ -132,7 +132,8 @@ class UpdateIT {
                 Client other = Client.clean("other", nodes.port(1))) {
             there.subscribe("long", 1);
             clean.subscribe("clock", 1);
-            suspend(3);
+            console(3, RAFT, "stop");
+            nodes.await(3, KEEPS);
             FutureTask<Client> newcomer = beside(() -> Client.clean("newcomer", nodes.port(3)));
             CompletableFuture<?> sent = here.send("long", "1", 1, false);
 
@@ -169,18 +170,26 @@ class UpdateIT {
     }
 
     @Test
-    void aNodeGoesOnAloneWhenABundleIsStoppedAlsoAmidAnUpdate() throws Exception {
+    void aNodeLeavesAfterTheGracePeriodOrWhenThePlugInIsUnlisted() throws Exception {
+        setGrace("1s");
         for (String bundle : List.of(RAFT, GRPC)) {
             console(1, bundle, "stop");
             nodes.await(1, ALONE);
             console(1, bundle, "start");
             nodes.awaitMember(1);
         }
-        suspend(1);
+        setGrace("1h");
+        console(1, RAFT, "stop");
+        nodes.await(1, KEEPS);
         nodes.stopPlugin(1);
         nodes.await(1, ALONE);
         Client.clean("lonely", nodes.port(1)).close();
         nodes.startPlugin(1);
         nodes.awaitMember(1);
+    }
+
+    private static void setGrace(String duration) throws Exception {
+        nodes.change(1, "stop_grace_period", "\"" + duration + "\"");
+        nodes.await(1, "Configuration reloaded after a file change");
     }
 }

@@ -10,6 +10,7 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.impl.FailedTransfers;
 import org.apache.ratis.server.impl.JoinedListeners;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -31,6 +32,7 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
  *   <li>A follower is told to commit only what the request shows it to have alike ({@link #withProvenCommit}).
  *   <li>A listener that has joined counts as caught up ({@link JoinedListeners}).
  *   <li>A joining peer that already has all entries counts as caught up.
+ *   <li>A failed leadership transfer does not block writes ({@link FailedTransfers}).
  * </ul>
  *
  * <p>Its name is the value of {@code raft.rpc.type}; {@code raft.server.log.log-metadata.enabled} is to be false then.
@@ -103,6 +105,8 @@ public final class PromptGrpc implements RpcType {
 
     /** Ratis calls {@code newAppendEntriesRequest} on one thread, also when only the commit index has changed. */
     private static final class Appender extends GrpcLogAppender {
+        private static final long STAGING_TIMEOUTS = 3;
+
         private long told;
 
         Appender(RaftServer.Division server, LeaderState state, FollowerInfo follower) {
@@ -139,7 +143,14 @@ public final class PromptGrpc implements RpcType {
         public AppendEntriesRequestProto newAppendEntriesRequest(long callId, boolean heartbeat)
                 throws RaftLogIOException {
             JoinedListeners.markCaughtUp(getServer(), getFollower());
+            FailedTransfers.clear(getServer());
             matchCommittedEntries();
+            if (getLeaderState().isFollowerBootstrapping(getFollower())
+                    && getFollower().getLastRpcResponseTime().elapsedTimeMs()
+                            > getServer().properties().maxRpcTimeoutMs() * STAGING_TIMEOUTS) {
+                // makes the leader check the join; it would give up on a dead peer only while the log is idle
+                getLeaderState().onFollowerSuccessAppendEntries(getFollower());
+            }
             if (!heartbeat && waitsForMore()) {
                 return null;
             }

@@ -17,6 +17,10 @@ final class RatisNoise extends Filter<ILoggingEvent> {
     @Override
     public FilterReply decide(ILoggingEvent event) {
         if (event.getLoggerName().startsWith("org.apache.ratis.")) {
+            // each retry to a member that discovery has not found yet; the failure detector reports that node
+            if (String.valueOf(event.getFormattedMessage()).contains("The peer's address is not known yet")) {
+                return FilterReply.DENY;
+            }
             // a request that fails in a future is logged with the exception wrapped
             for (IThrowableProxy thrown = event.getThrowableProxy(); thrown != null; thrown = thrown.getCause()) {
                 String type = thrown.getClassName();

@@ -22,6 +22,7 @@ import org.osgi.service.component.runtime.dto.UnsatisfiedReferenceDTO;
 import org.osgi.service.metatype.MetaTypeInformation;
 import org.osgi.service.metatype.MetaTypeService;
 import org.osgi.service.metatype.ObjectClassDefinition;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeyCatalog;
 
 /** Explains why the components of a started bundle do not run. Any thread. */
@@ -48,7 +49,8 @@ record ComponentProblems(BundleContext context, ServiceComponentRuntime componen
                 if (component.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
                     problems.add(description.name + " failed: " + cause(component.failure));
                     problems.addAll(missingKeys(bundle, description, component.properties));
-                } else if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE) {
+                } else if (component.state == ComponentConfigurationDTO.UNSATISFIED_REFERENCE
+                        && !isBeingSwitchedOn(plugin, component)) {
                     problems.add(description.name + " is waiting for "
                             + Arrays.stream(component.unsatisfiedReferences)
                                     .map(reference -> service(description, reference))
@@ -66,6 +68,12 @@ record ComponentProblems(BundleContext context, ServiceComponentRuntime componen
             }
         }
         return problems.stream().distinct().collect(Collectors.joining("; "));
+    }
+
+    /** The plug-in's condition is registered, but SCR may still be binding it on another thread. */
+    private static boolean isBeingSwitchedOn(String plugin, ComponentConfigurationDTO component) {
+        return Arrays.stream(component.unsatisfiedReferences).allMatch(reference -> String.valueOf(reference.target)
+                .endsWith(PluginRegistry.CONDITION + plugin + ")"));
     }
 
     /** The first exception of a stack trace that is not a mere wrapper. */

@@ -294,7 +294,7 @@ public final class PluginStarter {
     /** What a plug-in lacked that could not start may have come. */
     private void bundleChanged(BundleEvent event) {
         if (event.getType() == BundleEvent.STARTED) {
-            plugins.started(event.getBundle());
+            plugins.started(event.getBundle(), wanted);
             deployments.started(event.getBundle());
         }
         if (event.getType() == BundleEvent.STARTED && listening.isDone()) {

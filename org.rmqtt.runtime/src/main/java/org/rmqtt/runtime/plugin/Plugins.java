@@ -243,7 +243,11 @@ final class Plugins implements PluginRegistry {
     }
 
     /** A bundle has started, whoever started it. */
-    void started(Bundle bundle) {
+    void started(Bundle bundle, Set<String> listed) {
+        // the core tells a stopped bundle from an unloaded plug-in by its condition
+        names(bundle).stream()
+                .filter(name -> listed.contains(name) && isAwaited(name))
+                .forEach(switches::turnOn);
         startFailures.remove(bundle);
     }
 
@@ -324,7 +328,7 @@ final class Plugins implements PluginRegistry {
 
     private void start(String name, Bundle bundle) throws BundleException {
         start(bundle);
-        if (names(bundle).size() > 1) {
+        if (names(bundle).size() > 1 || isAwaited(name)) {
             switches.turnOn(name);
         }
     }

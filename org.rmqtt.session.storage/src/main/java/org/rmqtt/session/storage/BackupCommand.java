@@ -1,6 +1,11 @@
 package org.rmqtt.session.storage;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -12,18 +17,35 @@ public final class BackupCommand {
     private static final long MOST_MINUTES = 60;
 
     private final DiskJournal journal;
+    private final String nodeId;
 
-    BackupCommand(DiskJournal journal) {
+    BackupCommand(DiskJournal journal, String nodeId) {
         this.journal = journal;
+        this.nodeId = nodeId;
+    }
+
+    /** The cluster state names replicas by node id, so a node with a generated id takes it from a restored backup. */
+    CompletionStage<Long> into(Path target) {
+        return journal.backUp(() -> new DiskFolder(target, 0)).thenApply(bytes -> {
+            try {
+                Files.writeString(
+                        target.resolve("node-id"),
+                        nodeId + "\n",
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.TRUNCATE_EXISTING,
+                        StandardOpenOption.SYNC);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return bytes;
+        });
     }
 
     /** Copies what is kept at this moment into a folder that is empty or not there; gives what is shown. */
     public String backup(String folder) throws InterruptedException, TimeoutException {
         Path target = Path.of(folder).toAbsolutePath().normalize();
         try {
-            long bytes = journal.backUp(() -> new DiskFolder(target, 0))
-                    .toCompletableFuture()
-                    .get(MOST_MINUTES, TimeUnit.MINUTES);
+            long bytes = into(target).toCompletableFuture().get(MOST_MINUTES, TimeUnit.MINUTES);
             return target + ": " + bytes + " bytes";
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause().getMessage(), e.getCause());

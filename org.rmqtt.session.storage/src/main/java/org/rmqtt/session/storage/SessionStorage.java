@@ -85,11 +85,9 @@ public final class SessionStorage implements PluginFigures {
         journal = new DiskJournal(
                 this::open, Runtime.getRuntime().maxMemory() / WAITING_PART, mostBytes(config(properties)));
         offer(Journal.class, journal, Map.of());
-        offer(Backup.class, folder -> journal.backUp(() -> new DiskFolder(folder.resolve("sessions"), 0)), Map.of());
-        offer(
-                BackupCommand.class,
-                new BackupCommand(journal),
-                Map.of("osgi.command.scope", "rmqtt", "osgi.command.function", "backup"));
+        BackupCommand backup = new BackupCommand(journal, node);
+        offer(Backup.class, folder -> backup.into(folder.resolve("sessions")), Map.of());
+        offer(BackupCommand.class, backup, Map.of("osgi.command.scope", "rmqtt", "osgi.command.function", "backup"));
     }
 
     private <T> void offer(Class<T> type, T service, Map<String, Object> properties) {

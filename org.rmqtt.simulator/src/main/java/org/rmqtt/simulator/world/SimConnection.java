@@ -99,6 +99,10 @@ final class SimConnection implements Connection {
 
     private void read() {
         while (loop.isInside() && !isPaused && !isMoving && !isClosed && !unread.isEmpty()) {
+            handler.onReceived(0);
+            if (isPaused) {
+                return;
+            }
             Optional<MqttPacket> next = unread.remove();
             if (next.isPresent()) {
                 handler.onPacket(next.get());
@@ -179,6 +183,11 @@ final class SimConnection implements Connection {
     public void resumeReading() {
         isPaused = false;
         loop.execute(this::read);
+    }
+
+    @Override
+    public boolean isAbandoned() {
+        return isClosed || Optional.empty().equals(unread.peek());
     }
 
     @Override

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.session.storage.disk.DiskJournal;
@@ -254,6 +255,7 @@ public final class SimNode {
         change(current -> {
             if (current.server != null && !current.server.isApplying()) {
                 current.broker.cluster().unsetLog(current.server, drains);
+                current.broker.cluster().waitForCluster(false);
                 current.stopPlugin();
                 current.process.await(new CompletableFuture<>(), millis);
                 current.broker.cluster().stateMachine().reset();
@@ -271,6 +273,7 @@ public final class SimNode {
     public void stopPlugin(boolean drains) {
         change(current -> {
             current.broker.cluster().unsetLog(current.server, drains);
+            current.broker.cluster().waitForCluster(false);
             current.stopPlugin();
         });
     }
@@ -280,6 +283,16 @@ public final class SimNode {
         change(current -> {
             current.broker.cluster().suspendLog(current.server);
             current.stopPlugin();
+        });
+    }
+
+    /** The cluster plug-in's bundle is stopped, and the node drains when the grace period has ended. */
+    public void drainAfterGrace(long millis) {
+        change(current -> {
+            CommandLog absent = current.broker.cluster().suspendLog(current.server);
+            current.stopPlugin();
+            current.process.await(new CompletableFuture<>(), millis);
+            current.broker.cluster().unsetLog(absent, true);
         });
     }
 

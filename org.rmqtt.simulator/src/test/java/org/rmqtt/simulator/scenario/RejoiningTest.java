@@ -10,6 +10,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -177,5 +178,63 @@ class RejoiningTest extends ClusterScenario {
         cluster.node(1).stopPlugin(10_000, true);
 
         expect(subscriber, "late");
+    }
+
+    @Seeded
+    void aJoinMayTakeLongerThanTheFailureDetection(long seed) {
+        create(seed, new SimCluster.Settings(3, Duration.ofSeconds(2), 64 << 20, 256 << 20))
+                .start();
+        long node = cluster.log().leader() % 3 + 1;
+        SimClient client = clean("client", node);
+        Runnable heal = cluster.partition(Set.of(node));
+        until("it is declared down", () -> incarnation(node) == null);
+        heal.run();
+        until("it has registered", () -> incarnation(node) != null);
+        NodeRef joining = incarnation(node);
+        cluster.log().setHeld(node, true);
+        cluster.scheduler().runFor(8000);
+        assertThat(await(runtime(node).cluster()).logReason()).contains("is rejoining");
+        cluster.log().setHeld(node, false);
+
+        clean("newcomer", node);
+        assertThat(incarnation(node)).isEqualTo(joining);
+        assertThat(client.isConnected()).isTrue();
+    }
+
+    @Seeded
+    void aDrainAfterTheGracePeriodLosesNothing(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        SimClient here = persistent("here", 1);
+        SimClient there = persistent("there", 2);
+        subscribe(here, "to-here", QoS.EXACTLY_ONCE);
+        subscribe(there, "to-there", QoS.EXACTLY_ONCE);
+        cluster.node(1).drainAfterGrace(30_000);
+        cluster.scheduler().afterMillis(5000, () -> {
+            here.publish("to-there", "out", QoS.EXACTLY_ONCE);
+            there.publish("to-here", "in", QoS.EXACTLY_ONCE);
+        });
+        until("the node has drained", cluster.node(1)::isReady);
+        join(1);
+
+        assertThat(connect(here, 1)).isTrue();
+        expect(here, "in");
+        expect(there, "out");
+    }
+
+    @Seeded
+    void aLeaderThatCannotCommitReportsThatAndStepsDown(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        long leader = cluster.log().leader();
+        cluster.scheduler().runFor(30_000);
+        assertThat(await(runtime(leader).cluster()).logReason()).isEmpty();
+
+        cluster.log().setHeld(leader, true);
+        cluster.scheduler().runFor(10_100);
+        assertThat(await(runtime(leader).cluster()).logReason()).contains("has committed no command");
+        until("another node leads", () -> cluster.log().leader() != leader);
+
+        cluster.log().setHeld(leader, false);
+        cluster.scheduler().runFor(2000);
+        assertThat(await(runtime(leader).cluster()).logReason()).isEmpty();
     }
 }

@@ -6,6 +6,7 @@ import io.netty.channel.epoll.EpollSocketChannel;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.transport.codec.decode.FrameDecoder;
@@ -28,6 +29,7 @@ final class Inbound {
     private boolean isResuming;
     private boolean isEnded;
     private boolean hasGoodbye;
+    private boolean isAfterConnect;
     private boolean isRefused;
 
     Inbound(NettyConnection connection, Channel channel, ConnectionPolicy policy) {
@@ -60,6 +62,9 @@ final class Inbound {
             pace();
         }
         input.add(channel.alloc(), bytes);
+        if (isPaused) {
+            pause();
+        }
         emit();
     }
 
@@ -80,9 +85,17 @@ final class Inbound {
         }
     }
 
+    /** After a CONNECT the socket is read until more data arrives, because NIO would not notice that the client gives up. */
     void pause() {
         isPaused = true;
-        channel.config().setAutoRead(false);
+        if (!isAfterConnect || input.buffer().isReadable()) {
+            channel.config().setAutoRead(false);
+        }
+    }
+
+    /** Whether the stream has ended, and all of it has been handled. */
+    boolean isExhausted() {
+        return isEnded && !input.buffer().isReadable();
     }
 
     /** Whether the core does not want packets now. */
@@ -149,6 +162,7 @@ final class Inbound {
                     large.end();
                 }
                 hasGoodbye = packet instanceof Disconnect;
+                isAfterConnect = packet instanceof Connect;
                 connection.onPacket(packet);
             }
             if (decoder.violation() != null && isEager()) {

@@ -379,6 +379,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     @Override
+    public boolean isAbandoned() {
+        return isClosed || inbound.isExhausted();
+    }
+
+    @Override
     public long lastReadNanos() {
         // whoever is not read for want of room is not late
         return inbound.waitsForRoom() ? System.nanoTime() : lastReadNanos;

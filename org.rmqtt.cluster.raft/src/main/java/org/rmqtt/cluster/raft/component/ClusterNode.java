@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,12 +12,21 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.cluster.raft.component.ServerState.CatchingUp;
+import org.rmqtt.cluster.raft.component.ServerState.Closed;
+import org.rmqtt.cluster.raft.component.ServerState.HandingOver;
+import org.rmqtt.cluster.raft.component.ServerState.Loaded;
+import org.rmqtt.cluster.raft.component.ServerState.Running;
+import org.rmqtt.cluster.raft.component.ServerState.Serving;
+import org.rmqtt.cluster.raft.component.ServerState.Stopped;
+import org.rmqtt.cluster.raft.component.ServerState.Unloaded;
 import org.rmqtt.cluster.raft.discovery.Discovery;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
@@ -37,21 +47,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node in its cluster, from the first greeting to the close. One thread does the next thing that is due, again and
- * again, and so repairs what broke:
- *
- * <pre>
- * no network      open it
- * no cluster      form or find one
- * no server       start it, if the level is known, at the last applied entry
- * server closed   say why, start another one
- * not a member    ask the leader to be added
- * not caught up   wait for a read index, then offer the log
- * else            snapshots, membership, health
- * </pre>
+ * This node in its Raft cluster. One thread repeatedly takes the next step that its {@link ServerState} and the settings call for, and
+ * so also repairs failures.
  */
 public final class ClusterNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterNode.class);
+    private static final long HAND_OVER_SECONDS = 5;
+    private static final long TERMINATION_SECONDS = 3;
     private static final long STEP_MILLIS = 50;
     private static final String REMOVED =
             "this node has been removed from the cluster; it rejoins when the other nodes list it in raft_peer_addrs";
@@ -73,16 +75,24 @@ public final class ClusterNode implements AutoCloseable {
     private final Upkeep upkeep = new Upkeep();
     private final Attempts attempts = new Attempts(System::nanoTime);
 
+    private final RestartTurn turn = new RestartTurn();
+    private final LongAdder starts = new LongAdder();
+    private final QuorumWatch quorum = new QuorumWatch();
+    /** The wanted settings; a running server may still have earlier ones. */
     private volatile RaftSettings settings;
-    private volatile Identity identity;
-    private volatile RaftNode node;
-    private volatile Discovery discovery;
-    private volatile String reason = "";
-    private volatile boolean offered;
-    private volatile boolean closed;
+    /** Changed only by {@link #transition}. */
+    private volatile ServerState state = new Unloaded();
 
-    private Runnable withdraw = () -> {};
-    private CompletableFuture<Void> catchUp;
+    private volatile Trouble trouble = Trouble.NONE;
+    /** Null with address lists. */
+    private volatile Discovery discovery;
+    /** Unregisters the log, which outlives restarts of the server. */
+    private Optional<Runnable> registration = Optional.empty();
+
+    /** Why the node does not serve; waiting for other nodes is no failure. */
+    private record Trouble(String text, boolean isFailure) {
+        static final Trouble NONE = new Trouble("", false);
+    }
 
     /**
      * Begins; nothing blocks here.
@@ -104,12 +114,12 @@ public final class ClusterNode implements AutoCloseable {
         main = Executors.newSingleThreadScheduledExecutor(Threads.named("rmqtt-raft-main"));
         waiting = Executors.newSingleThreadScheduledExecutor(Threads.named("rmqtt-raft-wait"));
         snapshots = Executors.newSingleThreadExecutor(Threads.named("rmqtt-raft-snapshot"));
-        submitter = new Submitter(() -> this.settings.submit(), () -> node, replica, network::network);
-        readIndex = new ReadIndex(() -> node, waiting);
-        membership = new Membership(() -> this.settings, () -> node);
+        submitter = new Submitter(() -> this.settings.submit(), this::server, replica, network::network);
+        readIndex = new ReadIndex(this::server, waiting);
+        membership = new Membership(() -> this.settings, this::server);
         health = new HealthWatch(() -> this.settings.health(), exit);
         requests = new OperatorRequests(
-                data, () -> new OperatorRequests.View(this.settings, identity, node), this::change, machine);
+                data, () -> new OperatorRequests.View(this.settings, identity(), server()), this::change, machine);
         main.scheduleWithFixedDelay(this::guardedStep, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -118,76 +128,153 @@ public final class ClusterNode implements AutoCloseable {
         return ready;
     }
 
-    // ---- the next thing
+    private void transition(ServerState next) {
+        if (!state.mayBecome(next)) {
+            throw new IllegalStateException("invalid transition of the Raft server from "
+                    + state.getClass().getSimpleName() + " to "
+                    + next.getClass().getSimpleName());
+        }
+        state = next;
+    }
+
+    private RaftNode server() {
+        return state instanceof Running running ? running.server() : null;
+    }
+
+    private Identity identity() {
+        return state instanceof Loaded loaded ? loaded.identity() : null;
+    }
+
+    // ---- the next step
 
     private void guardedStep() {
         requests.step();
         try {
-            step();
+            if (attempts.isDue()) {
+                step();
+            }
         } catch (IOException e) {
-            down(e.getMessage(), e);
+            fail(e.getMessage(), e);
         } catch (RuntimeException e) {
-            down(Causes.text(e), e);
+            fail(Causes.text(e), e);
         } catch (LinkageError | AssertionError e) {
-            down(e.toString(), e);
+            fail(e.toString(), e);
         }
-        boolean available = offered && node != null && node.isAlive() && node.leader() != 0;
-        String why =
-                reason.isEmpty() ? (node == null ? "its state is " + status().state() : "no leader is known") : reason;
-        health.check(available, why);
+        health.check(unavailability());
     }
 
-    private void down(String why, Throwable cause) {
-        if (!why.equals(reason)) {
+    private String unavailability() {
+        if (trouble.isFailure()) {
+            return trouble.text();
+        }
+        return state instanceof Running running && !turn.isHeld() && network.network() != null
+                ? quorum.check(running.server(), running.identity(), settings, network.network())
+                : "";
+    }
+
+    private void fail(String why, Throwable cause) {
+        if (!why.equals(trouble.text())) {
             LOG.error("Cluster is down on this node: {}", why);
             LOG.debug("Cause of the cluster failure", cause);
         }
-        reason = why;
+        trouble = new Trouble(why, true);
+        turn.release();
         attempts.failed();
     }
 
     private void step() throws IOException {
-        if (!attempts.isDue()) {
+        if (state instanceof Unloaded) {
+            transition(new Stopped(new IdentityFile(settings.storage()).load(settings.nodeId())));
+        }
+        // new security settings wait for the restart of the server
+        if (!(state instanceof Running current)
+                || current.server()
+                        .settings()
+                        .raft()
+                        .security()
+                        .equals(settings.raft().security())) {
+            network.closeIfOutdated(settings);
+        }
+        network.open(settings, identity().clusterText());
+        if (settings.discovery() != null && !isMovingStorage() && !discover()) {
             return;
         }
-        if (identity == null) {
-            identity = new IdentityFile(settings.storage()).load(settings.nodeId());
-        }
-        network.open(settings, identity.clusterText());
-        if (settings.discovery() != null && !discover()) {
-            return;
-        }
-        if (identity.cluster() == null) {
+        if (state instanceof Running running) {
+            step(running);
+        } else if (identity().cluster() == null) {
             form();
-        } else if (node == null) {
-            Optional<Standing> standing = gate.standing(identity, settings, network.network(), replica);
+        } else {
+            Optional<Standing> standing = gate.standing(identity(), settings, network.network(), replica);
             if (standing.isPresent()) {
                 begin(standing.get());
             }
-        } else if (!node.isAlive() || replica.broken() != null) {
-            fallen();
-        } else if (node.hasOutdatedRole()) {
+        }
+    }
+
+    private void step(Running running) throws IOException {
+        RaftNode server = running.server();
+        if (!server.isAlive() || replica.broken() != null) {
+            onFailure(server);
+        } else if (running instanceof HandingOver handingOver) {
+            if (handingOver.transfer().isDone()) {
+                LOG.info("Restarting the Raft server to apply changed settings");
+                restart();
+            }
+        } else if (server.hasOutdatedRole()) {
             LOG.info("Restarting the Raft server, because this node's voting role has changed");
-            closeServer();
-            start();
+            turn.seize();
+            restart();
+        } else if (isOutdated(server) && (turn.acquire(server, network.network()) || isUnreachable(running))) {
+            turn.seize();
+            transition(new HandingOver(running.identity(), server, handOver(server)));
         } else {
-            run();
+            run(running);
+        }
+    }
+
+    private boolean isOutdated(RaftNode server) {
+        return !server.settings().raft().equals(settings.raft()) || isMovingStorage();
+    }
+
+    private boolean isMovingStorage() {
+        return state instanceof Running running
+                && !running.server().settings().storage().equals(settings.storage());
+    }
+
+    /** The other nodes already dial the new address, so the quorum gains nothing if this one waits for its turn. */
+    private boolean isUnreachable(Running running) {
+        Function<RaftSettings, String> address =
+                each -> each.membership().peers().addresses().get(each.nodeId());
+        return !running.server().settings().raft().bind().equals(settings.raft().bind())
+                && !Objects.equals(address.apply(running.server().settings()), address.apply(settings));
+    }
+
+    private static CompletableFuture<Void> handOver(RaftNode server) {
+        return server.giveLeadershipAway().completeOnTimeout(null, HAND_OVER_SECONDS, TimeUnit.SECONDS);
+    }
+
+    private void restart() throws IOException {
+        closeServer();
+        if (state instanceof Stopped stopped) {
+            network.closeIfOutdated(settings);
+            network.open(settings, stopped.identity().clusterText());
+            start();
         }
     }
 
     /** Updates the address lists; returns whether the node has found its cluster. */
     private boolean discover() throws IOException {
         if (discovery == null) {
-            discovery = new Discovery(settings.storage(), identity, Threads.named("rmqtt-raft-dns"));
+            discovery = new Discovery(settings.storage(), identity(), Threads.named("rmqtt-raft-dns"));
         }
-        Identity found = discovery.step(settings.discovery(), identity, network.handle(), node);
-        if (!found.equals(identity)) {
+        Identity found = discovery.step(settings.discovery(), identity(), network.handle(), server());
+        if (!found.equals(identity())) {
             enter(found);
         }
         settings = discovery.complete(settings);
-        network.update(settings, identity.clusterText());
-        if (node == null && !discovery.waiting().isEmpty()) {
-            reason = discovery.waiting();
+        network.update(settings, found.clusterText());
+        if (state instanceof Stopped && !discovery.waiting().isEmpty()) {
+            trouble = new Trouble(discovery.waiting(), false);
             return false;
         }
         return true;
@@ -201,8 +288,8 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void form() throws IOException {
-        Optional<Identity> found = formation.step(identity, settings, network.network());
-        reason = formation.waiting();
+        Optional<Identity> found = formation.step(identity(), settings, network.network());
+        trouble = new Trouble(formation.waiting(), false);
         if (found.isPresent()) {
             enter(found.get());
         }
@@ -213,25 +300,24 @@ public final class ClusterNode implements AutoCloseable {
         become(found);
         LOG.info(
                 "Node {} belongs to cluster {}{}",
-                identity.nodeId(),
-                identity.cluster(),
-                identity.isFounder() ? "" : " and is requesting to join");
+                found.nodeId(),
+                found.cluster(),
+                found.isFounder() ? "" : " and is requesting to join");
     }
 
     private void become(Identity other) throws IOException {
         new IdentityFile(settings.storage()).store(other);
-        identity = other;
-        network.update(settings, identity.clusterText());
-        reason = "";
+        transition(new Stopped(other));
+        network.update(settings, other.clusterText());
+        trouble = Trouble.NONE;
         attempts.succeeded();
     }
 
-    /** What an operator wants: another cluster on this disk, made while no server runs. */
+    /** Creates another cluster on this disk while no server runs: a restore or a recovery. */
     private void change(Identity other, boolean sameLog, OperatorRequests.Work work) throws IOException {
         if (!sameLog) {
-            withdraw.run(); // this node leaves with its clients, and joins the other state in a new life
-            withdraw = () -> {};
-            offered = false;
+            // this node leaves with its clients, and joins the other state in a new incarnation
+            unregister();
         }
         closeServer();
         work.run();
@@ -241,6 +327,11 @@ public final class ClusterNode implements AutoCloseable {
         become(other);
     }
 
+    private void unregister() {
+        registration.ifPresent(Runnable::run);
+        registration = Optional.empty();
+    }
+
     private void begin(Standing standing) throws IOException {
         switch (standing) {
             case MEMBER, UNKNOWN -> start();
@@ -248,41 +339,43 @@ public final class ClusterNode implements AutoCloseable {
             case WELCOME -> {
                 LOG.info(
                         "This node was removed from cluster {} and is listed again; rejoining with an empty Raft log",
-                        identity.cluster());
-                become(Identity.fresh(identity.nodeId()));
+                        identity().cluster());
+                become(Identity.fresh(identity().nodeId()));
             }
         }
     }
 
     private void start() throws IOException {
-        node = RatisLoader.call(() -> new RaftNode(
+        Identity identity = identity();
+        RaftNode server = RatisLoader.call(() -> new RaftNode(
                 settings, identity, replica, () -> settings.snapshots().compression(), snapshots));
-        if (closed) {
-            closeServer();
+        if (state instanceof Closed) {
+            server.close();
             return;
         }
-        if (!reason.isEmpty() && (offered || discovery == null)) {
+        starts.increment();
+        transition(new CatchingUp(identity, server));
+        if (trouble.isFailure()) {
             LOG.info("Raft server restarted");
         }
-        reason = "";
+        trouble = Trouble.NONE;
         upkeep.begin();
-        node.locate(settings.membership().peers());
-        if (discovery == null && !node.members().isEmpty()) {
-            membership.compare(node);
+        server.locate(settings.membership().peers());
+        if (discovery == null && !server.members().isEmpty()) {
+            membership.compare(server);
         }
     }
 
     /** The server has closed itself: a pause of the JVM, a failure of the disk, an end by the leader. */
-    private void fallen() throws IOException {
-        RaftNode fallen = node;
+    private void onFailure(RaftNode server) throws IOException {
         closeServer();
         String why =
-                fallen.failure() == null ? "the Raft server shut down unexpectedly; restarting it" : fallen.failure();
-        if (fallen.isExpelled() && discovery != null) {
+                server.failure() == null ? "the Raft server shut down unexpectedly; restarting it" : server.failure();
+        if (server.isExpelled() && discovery != null) {
             LOG.info("This node lost its vote or its membership while it was unreachable; rejoining");
             return;
         }
-        if (fallen.isExpelled()) {
+        if (server.isExpelled()) {
             gate.expelled();
             why = REMOVED;
         }
@@ -292,86 +385,102 @@ public final class ClusterNode implements AutoCloseable {
         throw new IOException(why);
     }
 
-    private void run() throws IOException {
-        node.locate(settings.membership().peers());
-        boolean removed = discovery == null && node.own().isEmpty() && identity.isFounder();
-        if (removed && !node.isMember()
-                || gate.isRemovedAfterAll(identity, settings, network.network(), node.leader() != 0)) {
+    private void run(Running running) throws IOException {
+        RaftNode server = running.server();
+        Identity identity = running.identity();
+        server.locate(settings.membership().peers());
+        boolean removed = discovery == null && server.own().isEmpty() && identity.isFounder();
+        if ((removed && !server.isMember())
+                || gate.isRemovedAfterAll(identity, settings, network.network(), server.leader() != 0)) {
             gate.expelled();
             closeServer();
             throw new IOException(REMOVED);
         }
-        String now = removed ? REMOVED : "";
-        if (!now.equals(reason)) {
+        Trouble now = removed ? new Trouble(REMOVED, true) : Trouble.NONE;
+        if (!now.equals(trouble)) {
             LOG.info("Cluster {}", removed ? "continues without this node: " + REMOVED : "is up again on this node");
-            reason = now;
+            trouble = now;
         }
         attempts.works();
-        if (node.own().isPresent() && !identity.isFounder()) {
-            remember();
+        membership.step(server, network.network(), identity);
+        if (running instanceof CatchingUp catchingUp) {
+            catchUp(catchingUp);
         }
-        membership.step(node, network.network(), identity);
-        if (!offered) {
-            offer();
+        if (!isOutdated(server) && (state instanceof Serving || !turn.isHeld())) {
+            turn.release();
         }
-        upkeep.step(node, settings.snapshots());
+        upkeep.step(server, settings.snapshots());
     }
 
-    /** This disk has been added: from now on it never asks to be added again. */
-    private void remember() {
-        Identity added = identity.asMember();
-        try {
-            new IdentityFile(settings.storage()).store(added);
-            identity = added;
-            LOG.info("Node {} is a member of cluster {}", identity.nodeId(), identity.cluster());
-        } catch (IOException e) {
-            LOG.warn("Failed to persist the node identity: {}", e.getMessage());
-        }
-    }
-
-    private void offer() {
-        if (node.own().isEmpty() || !node.isStable() || node.hasOutdatedRole()) {
+    private void catchUp(CatchingUp current) throws IOException {
+        RaftNode server = current.server();
+        Identity identity = current.identity();
+        if (server.own().isEmpty() || !server.isStable() || server.hasOutdatedRole()) {
             return;
         }
-        if (catchUp == null || catchUp.isCompletedExceptionally()) {
-            catchUp = readIndex.reach(settings.submit().timeout());
-        } else if (catchUp.isDone()) {
-            offered = true;
-            long leader = node.leader();
+        if (!identity.isFounder()) {
+            // this disk never asks to be added again
+            new IdentityFile(server.settings().storage()).store(identity.asMember());
+            transition(new CatchingUp(identity.asMember(), server));
+            LOG.info("Node {} is a member of cluster {}", identity.nodeId(), identity.cluster());
+        } else if (current.readIndex().isCompletedExceptionally()) {
+            transition(new CatchingUp(identity, server, barrier()));
+        } else if (current.readIndex().isDone()) {
+            transition(new Serving(identity, server));
+            long leader = server.leader();
             LOG.info(
                     "Node {} has caught up; {}",
                     identity.nodeId(),
                     leader == 0 ? "a leader election is in progress" : "leader is node " + leader);
-            withdraw = services.offer(
-                    new RaftCommandLog(submitter, this::barrier, this::status, this::stepDown, this::inUse));
+            if (registration.isEmpty()) {
+                registration = Optional.of(services.offer(new RaftCommandLog(
+                        submitter, this::barrier, this::status, this::stepDown, () -> ready.complete(null))));
+            }
         }
     }
 
-    // ---- what the log does
+    // ---- the log
 
-    private void inUse() {
-        ready.complete(null);
-    }
-
-    private CompletionStage<Void> barrier() {
+    private CompletableFuture<Void> barrier() {
         return readIndex.reach(settings.submit().timeout());
     }
 
     private CompletionStage<Void> stepDown() {
-        RaftNode current = node;
-        return current == null ? CompletableFuture.completedFuture(null) : current.giveLeadershipAway();
+        return state instanceof Running running
+                ? running.server().giveLeadershipAway()
+                : CompletableFuture.completedFuture(null);
     }
 
     /** The status; any thread. */
     public LogStatus status() {
-        RaftNode current = node;
-        Identity now = identity;
-        if (current != null && current.isAlive()) {
-            return StatusReader.read(current, replica, List.of(submitter::figures, membership::figures), reason);
+        ServerState now = state;
+        if (now instanceof Running running && running.server().isAlive()) {
+            return StatusReader.read(
+                    running.server(),
+                    replica,
+                    List.of(
+                            submitter::figures,
+                            membership::figures,
+                            metrics -> metrics.putAll(Map.of(
+                                    "restart_pending",
+                                    isOutdated(running.server()) ? 1L : 0L,
+                                    "server_starts",
+                                    starts.sum()))),
+                    trouble.text(),
+                    turn.isHeld());
         }
-        String state = now != null && now.cluster() == null ? "forming" : "down";
+        String cluster = now instanceof Loaded loaded ? loaded.identity().clusterText() : "";
+        String name = now instanceof Loaded && cluster.isEmpty() ? "forming" : "down";
         return new LogStatus(
-                now == null ? "" : now.clusterText(), state, reason, 0, 0, -1, List.of(), Map.of(), Map.of());
+                cluster,
+                turn.isHeld() ? LogStatus.RESTARTING : name,
+                trouble.text(),
+                0,
+                0,
+                -1,
+                List.of(),
+                Map.of(),
+                Map.of());
     }
 
     private Map<String, Function<PeerNetwork.Question, CompletionStage<byte[]>>> answerers() {
@@ -384,6 +493,8 @@ public final class ClusterNode implements AutoCloseable {
                 question -> CompletableFuture.completedFuture(membership.answerResign(question)),
                 PeerNetworkFactory.DISCOVERY,
                 question -> CompletableFuture.completedFuture(announcement(question)),
+                RestartTurn.SUBJECT,
+                question -> CompletableFuture.completedFuture(turn.answer()),
                 Submitter.SUBJECT,
                 question -> submitter.propose(question),
                 Submitter.RELAY,
@@ -396,11 +507,11 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private byte[] greeting() {
-        Identity now = identity;
+        Identity now = identity();
         if (now == null) {
             throw new IllegalStateException("the node is still starting");
         }
-        RaftNode current = node;
+        RaftNode current = server();
         List<String> members = current == null || !current.isLeader()
                 ? List.of()
                 : current.members().stream().map(RaftNode.Peer::id).toList();
@@ -414,26 +525,24 @@ public final class ClusterNode implements AutoCloseable {
 
     // ---- settings
 
-    /** Takes other settings into use: at once, by another Raft server, or by a change of members. */
+    /** Applies other settings: immediately, by a membership change, or by a restart of the server when it is this node's turn. */
     public void update(RaftSettings wanted) {
         main.execute(() -> {
             RaftSettings before = settings;
-            if (wanted.discovery() == null || !before.storage().equals(wanted.storage())) {
+            if (wanted.discovery() == null) {
                 closeDiscovery();
             }
             settings = discovery == null ? wanted : discovery.complete(wanted);
-            network.update(settings, identity == null ? "" : identity.clusterText());
-            Path storage = before.storage();
-            if (!storage.equals(wanted.storage())) {
+            network.update(
+                    settings, state instanceof Loaded loaded ? loaded.identity().clusterText() : "");
+            if (!before.storage().equals(wanted.storage())) {
                 LOG.warn(
                         "Raft storage.dir changed from {} to {}; this node rejoins the cluster from the new directory",
-                        storage,
+                        before.storage(),
                         wanted.storage());
-                identity = null;
-            }
-            if (node != null && (!before.raft().equals(wanted.raft()) || identity == null)) {
-                LOG.info("Restarting the Raft server to apply changed settings");
-                closeServer();
+                if (state instanceof Stopped) {
+                    unload();
+                }
             }
             if (before.discovery() == null && wanted.discovery() == null) {
                 membership.difference(
@@ -443,43 +552,65 @@ public final class ClusterNode implements AutoCloseable {
         });
     }
 
+    private void unload() {
+        closeDiscovery();
+        transition(new Unloaded());
+    }
+
     private void closeServer() {
-        RaftNode last = node;
-        node = null;
-        catchUp = null;
-        if (last != null) {
+        if (state instanceof Running running) {
+            boolean isMoving = isMovingStorage();
+            transition(new Stopped(running.identity()));
             try {
                 RatisLoader.call(() -> {
-                    last.close();
+                    running.server().close();
                     return null;
                 });
             } catch (IOException e) {
                 LOG.warn("Raft server did not shut down cleanly: {}", e.getMessage());
             }
+            if (isMoving) {
+                unload();
+            }
         }
     }
 
-    /** Takes leave: first the log, while everything still works, then the server, then the network. */
+    /** Unregisters the log while it still works, then closes the server and the network. */
     @Override
     public void close() {
-        closed = true;
+        if (state instanceof Closed) {
+            return;
+        }
         Threads.end(main);
-        withdraw.run();
+        unregister();
         resign();
         closeDiscovery();
         submitter.close();
         waiting.shutdownNow();
+        CompletableFuture<Void> terminated = state instanceof Running running
+                ? running.server().terminated()
+                : CompletableFuture.completedFuture(null);
         closeServer();
+        transition(new Closed(terminated));
         Threads.end(snapshots);
         replica.end();
         network.close();
         ready.completeExceptionally(new IllegalStateException("the cluster plug-in is stopping"));
     }
 
+    /** After {@link #close}, waits a few seconds for Ratis' threads, which cannot load classes once the framework has stopped. */
+    void awaitTermination() {
+        if (state instanceof Closed closed) {
+            closed.terminated()
+                    .completeOnTimeout(null, TERMINATION_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
+    }
+
     private void resign() {
         try {
-            if (node != null && network.network() != null) {
-                membership.resign(node, network.network());
+            if (state instanceof Running running && network.network() != null) {
+                membership.resign(running.server(), network.network());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -69,21 +69,27 @@ final class NetworkHolder {
                 network.security());
     }
 
-    /** Takes other settings; another port or other security need another network, which {@link #open} opens next. */
+    /** Whether the network must restart for these settings. */
+    boolean isOutdated(RaftSettings settings) {
+        return handle != null
+                && !(settings.nodeBind().equals(open.bind())
+                        && settings.network().security().equals(open.security()));
+    }
+
+    /** Closes the network if it {@link #isOutdated}; {@link #open} opens the next one. */
+    void closeIfOutdated(RaftSettings settings) {
+        if (isOutdated(settings)) {
+            LOG.info("Restarting the inter-node network on {}", settings.nodeBind());
+            close();
+        }
+    }
+
+    /** Applies the settings, unless the network must restart for them. */
     void update(RaftSettings settings, String cluster) {
-        if (handle == null) {
-            return;
-        }
         PeerNetworkFactory.Settings now = of(settings, cluster);
-        if (now.equals(open)) {
-            return;
-        }
-        if (now.bind().equals(open.bind()) && now.security().equals(open.security())) {
+        if (handle != null && !isOutdated(settings) && !now.equals(open)) {
             open = now;
             handle.update(now);
-        } else {
-            LOG.info("Restarting the inter-node network on {}", now.bind());
-            close();
         }
     }
 

@@ -8,6 +8,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
@@ -33,6 +35,9 @@ import org.slf4j.LoggerFactory;
 final class OperatorRequests {
     private static final Logger LOG = LoggerFactory.getLogger(OperatorRequests.class);
     private static final Duration OLDEST = Duration.ofMinutes(1);
+    /** The number of a request that was made while the node was stopped; it does not expire. */
+    private static final String AT_START = "at-start";
+
     private static final long DOWNLOAD_MINUTES = 5;
 
     private final Path file;
@@ -42,6 +47,10 @@ final class OperatorRequests {
     private final StateMachine machine;
     private final BlockingQueue<Download> download = new ArrayBlockingQueue<>(1);
     private Request open;
+    /** The last applied log entry when the current backup was requested. */
+    private long backupIndex;
+
+    private boolean isDownloading;
 
     private record Download(Path target, CompletableFuture<String> done) {}
 
@@ -91,11 +100,15 @@ final class OperatorRequests {
         } catch (IOException | RuntimeException e) {
             wanted.done.completeExceptionally(e);
         }
-        download.removeIf(each -> each.done.isDone());
+        isDownloading = !download.removeIf(each -> each.done.isDone());
     }
 
     /** Does the next thing for a request, if there is one. */
     void step() {
+        RaftNode server = view.get().server();
+        if (server != null && open == null && !isDownloading) {
+            backupIndex = server.appliedIndex();
+        }
         Optional.ofNullable(download.peek()).ifPresent(this::stepDownload);
         try {
             if (open == null && Files.exists(file)) {
@@ -114,7 +127,7 @@ final class OperatorRequests {
                 System.currentTimeMillis() - Files.getLastModifiedTime(file).toMillis() > OLDEST.toMillis();
         List<String> lines = Files.readAllLines(file);
         Files.delete(file);
-        if (old || lines.size() != 3) {
+        if (lines.size() != 3 || (old && !lines.get(0).equals(AT_START))) {
             LOG.warn("Discarded operator request {}: it is corrupt or older than one minute", file);
             return null;
         }
@@ -125,7 +138,7 @@ final class OperatorRequests {
     private void finish(String outcome, String text) {
         Request finished = open;
         open = null;
-        LOG.info("{}: {}", outcome, text);
+        LOG.info("Operator request {}: {}", outcome, text);
         if (finished == null) {
             return;
         }
@@ -158,7 +171,8 @@ final class OperatorRequests {
 
     private Optional<String> backup(Path target) throws IOException {
         RaftNode server = running();
-        if (!server.hasSnapshotOfNow()) {
+        // a busy cluster has always applied more by the time that a snapshot is written
+        if (!server.hasSnapshotAt(backupIndex)) {
             server.snapshot();
             return Optional.empty();
         }
@@ -200,13 +214,14 @@ final class OperatorRequests {
             throw new IllegalStateException("this node belongs to cluster " + identity.cluster()
                     + ", which has other members; stop all nodes, empty their storage.dir, and start only this node");
         }
+        Set<Long> others = new TreeSet<>();
         UUID fresh = UUID.randomUUID();
         changer.change(
                 identity.in(fresh, Map.of(identity.nodeId(), identity.diskId())),
                 false,
-                () -> GroupFolder.seed(storage, fresh, backup, machine));
-        return Optional.of(
-                "node " + identity.nodeId() + " is now the only member of cluster " + fresh + ", restored from "
-                        + backup + "; start the other nodes with an empty storage.dir, so that they rejoin");
+                () -> others.addAll(GroupFolder.seed(storage, fresh, backup, machine, identity.nodeId())));
+        return Optional.of("node " + identity.nodeId() + " is now the only member of cluster " + fresh
+                + ", restored from " + backup + "; start the other nodes with an empty storage.dir, so that they rejoin"
+                + (others.isEmpty() ? "" : ". They need their previous ids: " + others));
     }
 }

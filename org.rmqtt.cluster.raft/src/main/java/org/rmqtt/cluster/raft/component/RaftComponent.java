@@ -5,6 +5,7 @@ import java.util.Hashtable;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.ServiceRegistration;
@@ -146,6 +147,9 @@ public final class RaftComponent implements Services {
         if (node != null) {
             backup.unregister();
             node.close();
+            if (context.getBundle(0).getState() == Bundle.STOPPING) {
+                node.awaitTermination();
+            }
         }
         withdrawTerms();
     }

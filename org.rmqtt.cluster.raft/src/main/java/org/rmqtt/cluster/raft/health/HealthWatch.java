@@ -30,17 +30,16 @@ public final class HealthWatch {
     /**
      * Checks if it is time to.
      *
-     * @param available whether the node has a leader and is ready
-     * @param why what is wrong otherwise
+     * @param trouble why the node is unavailable; empty if it is not
      */
-    public void check(boolean available, String why) {
+    public void check(String trouble) {
         RaftSettings.Health now = settings.get();
         long time = System.nanoTime();
         if (time - next < 0 || exited) {
             return;
         }
         next = time + now.interval().toNanos();
-        if (available) {
+        if (trouble.isEmpty()) {
             if (failed > 0) {
                 LOG.info("Node is available again");
             }
@@ -49,7 +48,7 @@ public final class HealthWatch {
         }
         failed++;
         if (failed == 1) {
-            LOG.warn("Node is unavailable in the cluster: {}", why);
+            LOG.warn("Node is unavailable in the cluster: {}", trouble);
         }
         if (now.exit() && failed >= now.most()) {
             exited = true;
@@ -57,7 +56,7 @@ public final class HealthWatch {
                     "Node was unavailable in {} consecutive health checks ({}); exiting with code {} because"
                             + " health.exit_on_node_unavailable is set",
                     failed,
-                    why,
+                    trouble,
                     now.exitCode());
             exit.accept(now.exitCode());
         }

@@ -56,9 +56,7 @@ final class EarlyElection {
                 || !isChecking.compareAndSet(false, true)) {
             return;
         }
-        Thread thread = new Thread(() -> check(suspect.get(), term), "rmqtt-raft-early-election");
-        thread.setDaemon(true);
-        thread.start();
+        Background.start("rmqtt-raft-early-election", () -> check(suspect.get(), term));
     }
 
     private void check(Peer leader, long term) {

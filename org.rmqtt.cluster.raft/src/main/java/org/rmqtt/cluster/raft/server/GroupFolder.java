@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -66,15 +67,17 @@ public final class GroupFolder {
         finish(storage, made, to);
     }
 
-    /** Makes the folder of a cluster that begins with the state of a back-up. */
-    public static void seed(Path storage, UUID cluster, Path backup, StateMachine machine) throws IOException {
+    /** Makes the folder of a cluster that begins with the state of a backup; returns the other nodes whose data it refers to. */
+    public static Set<Long> seed(Path storage, UUID cluster, Path backup, StateMachine machine, long nodeId)
+            throws IOException {
         Path made = begin(storage, cluster);
         Files.createDirectories(made.resolve("current"));
         Files.createDirectories(made.resolve("sm"));
         // what Ratis writes for a server that has not voted; without it it would empty the folder
         write(made.resolve("current/raft-meta"), "term=0\nvotedFor=\n".getBytes(UTF_8));
-        SnapshotFile.convertBackup(backup, made.resolve("sm/snapshot.0_0"), machine);
+        Set<Long> others = SnapshotFile.convertBackup(backup, made.resolve("sm/snapshot.0_0"), machine, nodeId);
         finish(storage, made, cluster);
+        return others;
     }
 
     private static Path begin(Path storage, UUID cluster) throws IOException {

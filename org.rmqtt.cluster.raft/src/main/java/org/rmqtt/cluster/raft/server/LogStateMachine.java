@@ -287,9 +287,13 @@ final class LogStateMachine extends BaseStateMachine {
         return at == null ? 0 : at.getIndex() - Math.max(captured, 0);
     }
 
-    boolean hasSnapshotOfNow() {
+    long appliedIndex() {
         TermIndex at = replica.last();
-        return at != null && store.latestIndex() >= at.getIndex();
+        return at == null ? -1 : at.getIndex();
+    }
+
+    long snapshotIndex() {
+        return store.latestIndex();
     }
 
     long copySnapshot(Path target) throws IOException {

@@ -10,14 +10,19 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -40,6 +45,7 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.LifeCycle;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.formation.Identity;
@@ -53,7 +59,7 @@ import org.slf4j.LoggerFactory;
 public final class RaftNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
     private static final long SNAPSHOT_MILLIS = 60_000;
-    private static final long TRANSFER_MILLIS = 5000;
+    private static final long CLOSE_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
 
     private final RaftSettings settings;
     private final RaftGroupId group;
@@ -64,8 +70,11 @@ public final class RaftNode implements AutoCloseable {
     private final RaftServer.Division division;
     private final Leadership leadership = new Leadership(this);
     private final PeerAddresses addresses = new PeerAddresses();
+    private final CompletableFuture<Void> terminated = new CompletableFuture<>();
     private final boolean wasMember;
     private final EarlyElection earlyElection;
+    /** The peers to which Ratis may have a channel; confined to the caller of {@link #keepHouse}. */
+    private final Set<RaftPeerId> connected = new HashSet<>();
 
     /**
      * Builds and starts a server, on the disk's own cluster.
@@ -108,6 +117,7 @@ public final class RaftNode implements AutoCloseable {
             division = server.getDivision(group);
         } catch (IOException | RuntimeException | Error e) {
             closeQuietly();
+            release();
             throw new IOException(Causes.text(e), e);
         }
     }
@@ -155,7 +165,8 @@ public final class RaftNode implements AutoCloseable {
 
     // ---- what it is
 
-    RaftSettings settings() {
+    /** The settings with which the server was started. */
+    public RaftSettings settings() {
         return settings;
     }
 
@@ -232,6 +243,12 @@ public final class RaftNode implements AutoCloseable {
         return isStable()
                 && own().filter(peer -> peer.voting() == division.getInfo().isListener())
                         .isPresent();
+    }
+
+    /** Whether some nodes are a majority of the voters. */
+    public boolean isQuorum(LongPredicate nodes) {
+        List<Peer> voters = members().stream().filter(Peer::voting).toList();
+        return 2 * voters.stream().filter(peer -> nodes.test(peer.nodeId())).count() > voters.size();
     }
 
     /** Whether no joint configuration is in effect. */
@@ -334,9 +351,31 @@ public final class RaftNode implements AutoCloseable {
 
     // ---- what it does
 
-    /** Looks after its files; called now and then, by a thread that may wait for the disk. */
+    /** Maintains its files, channels and leadership; called once a second, by a thread that may wait for the disk. */
     public void keepHouse() {
         machine.keepHouse();
+        disconnectRemovedPeers();
+        leadership.yieldToPreferred();
+    }
+
+    /** Ratis never closes the channel to a removed peer, and gRPC would keep dialling it. */
+    private void disconnectRemovedPeers() {
+        Set<RaftPeerId> peers = new HashSet<>();
+        members().forEach(member -> peers.add(RaftPeerId.valueOf(member.id())));
+        division.getInfo()
+                .getRoleInfoProto()
+                .getLeaderInfo()
+                .getFollowerInfoList()
+                .forEach(follower ->
+                        peers.add(RaftPeerId.valueOf(follower.getId().getId())));
+        connected.addAll(peers);
+        for (RaftPeerId peer : List.copyOf(connected)) {
+            if (isStable() && !peers.contains(peer)) {
+                connected.remove(peer);
+                Background.start("rmqtt-raft-close", () -> server.getServerRpc()
+                        .handleException(peer, new IOException("removed"), true));
+            }
+        }
     }
 
     private RaftClientRequest.Builder request() {
@@ -426,7 +465,12 @@ public final class RaftNode implements AutoCloseable {
     /** Asks the server to give leadership to a member. */
     CompletableFuture<RaftClientReply> transferTo(Peer to) throws IOException {
         return server.transferLeadershipAsync(new TransferLeadershipRequest(
-                clientId, self, group, CallId.getAndIncrement(), RaftPeerId.valueOf(to.id()), TRANSFER_MILLIS));
+                clientId,
+                self,
+                group,
+                CallId.getAndIncrement(),
+                RaftPeerId.valueOf(to.id()),
+                settings.raft().timeoutMin().toMillis()));
     }
 
     /** The last index that a member is known to have committed, or -1. */
@@ -449,9 +493,14 @@ public final class RaftNode implements AutoCloseable {
                 });
     }
 
-    /** Whether the newest snapshot on disk has all that has been applied. */
-    public boolean hasSnapshotOfNow() {
-        return machine.hasSnapshotOfNow();
+    /** The index of the last applied log entry. */
+    public long appliedIndex() {
+        return machine.appliedIndex();
+    }
+
+    /** Whether the newest snapshot on disk includes a log entry. */
+    public boolean hasSnapshotAt(long index) {
+        return machine.snapshotIndex() >= Math.max(0, index);
     }
 
     /**
@@ -469,22 +518,48 @@ public final class RaftNode implements AutoCloseable {
         return last == null ? machine.getLastAppliedTermIndex() : last;
     }
 
-    /** Closes the server, then takes a last snapshot. */
+    /**
+     * Closes the log and the port, then takes a last snapshot. Ratis' channels and event loops end in the background: that takes two
+     * seconds, and six more for each unresponsive peer.
+     */
     @Override
     public void close() {
-        closeQuietly();
+        terminated.completeAsync(this::closeQuietly, task -> Background.start("rmqtt-raft-close", task));
+        while (!terminated.isDone()
+                && !(division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED && isPortFree())) {
+            LockSupport.parkNanos(CLOSE_POLL_NANOS);
+        }
+        release();
         machine.finish();
     }
 
-    private void closeQuietly() {
+    private boolean isPortFree() {
+        try {
+            requireFree(settings.raft().bind());
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void release() {
+        machine.release();
+        addresses.close();
+        // Ratis outlives this bundle, and its cache would pin the class loader of each revision
+        JavaUtils.CLASS_SIMPLE_NAMES.clear();
+    }
+
+    private Void closeQuietly() {
         try {
             server.close();
         } catch (IOException | RuntimeException e) {
             LOG.warn("Raft server did not shut down cleanly: {}", e.toString());
         }
-        machine.release();
-        addresses.close();
-        // Ratis outlives this bundle, and its cache would pin the class loader of each revision
-        JavaUtils.CLASS_SIMPLE_NAMES.clear();
+        return null;
+    }
+
+    /** Completes after {@link #close}, when Ratis' threads have ended. */
+    public CompletableFuture<Void> terminated() {
+        return terminated.copy();
     }
 }

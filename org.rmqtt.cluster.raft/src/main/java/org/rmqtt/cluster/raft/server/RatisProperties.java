@@ -87,6 +87,8 @@ final class RatisProperties {
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, most);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(properties, least);
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(properties, most);
+        // a leader that lost its quorum may have the only complete log, and would not stand again for 10 s
+        RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, most);
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(raft.requestTimeout()));
     }
 
@@ -117,7 +119,7 @@ final class RatisProperties {
     static Parameters parameters(Security security) {
         Parameters parameters = new Parameters();
         if (security.secretTls()) {
-            SecretTls tls = new SecretTls(security.secret());
+            SecretTls tls = new SecretTls(security.acceptedSecrets());
             GrpcConfigKeys.TLS.setConf(parameters, new GrpcTlsConfig(tls.keyManager(), tls.trustManager(), true));
         } else if (security.certificate() != null) {
             GrpcConfigKeys.TLS.setConf(

@@ -23,7 +23,11 @@ public final class StatusReader {
      * @param others who has figures too
      */
     public static LogStatus read(
-            RaftNode node, Replica replica, List<Consumer<Map<String, Long>>> others, String reason) {
+            RaftNode node,
+            Replica replica,
+            List<Consumer<Map<String, Long>>> others,
+            String reason,
+            boolean isRestarting) {
         DivisionInfo info = node.division().getInfo();
         boolean member = node.own().isPresent();
         RaftPeerRole role = info.getCurrentRole();
@@ -43,7 +47,7 @@ public final class StatusReader {
                 };
         return new LogStatus(
                 node.cluster().toString(),
-                state,
+                isRestarting ? LogStatus.RESTARTING : state,
                 reason,
                 node.leader(),
                 info.getCurrentTerm(),

@@ -72,6 +72,7 @@ public final class Submitter implements AutoCloseable {
     private final LongAdder unknown = new LongAdder();
     private final Thread thread;
     private Route last = new Route(Way.NONE, null, 0);
+    private Route lastSeen = last;
     private long looked = System.nanoTime();
     private volatile boolean closed;
 
@@ -345,6 +346,12 @@ public final class Submitter implements AutoCloseable {
         }
         looked = now;
         forwarding.look();
+        Route route = route();
+        if (route.way != Way.NONE && !route.equals(lastSeen)) {
+            // failures from before this leader was known say nothing about it
+            breaker.succeeded();
+        }
+        lastSeen = route;
         boolean isGone = last.node != null && (last.node != node.get() || !last.node.isAlive());
         underWay.open(entry -> isGone || isOverdue(entry.since))
                 .forEach(entry -> entry.outcome.complete(Outcome.UNKNOWN));

@@ -151,7 +151,8 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Failed health checks before exit",
             description = "Number of consecutive failed health checks after which the process exits, if "
-                    + "`health.exit_on_node_unavailable` is set. A check fails when there is no leader.")
+                    + "`health.exit_on_node_unavailable` is set. A check fails if the Raft server has failed, or "
+                    + "if the node has lost its leader and cannot reach a quorum.")
     @Takes(from = "1", to = "1000000")
     int health_max__continuous__unavailable__count() default 2;
 
@@ -362,6 +363,14 @@ public @interface RaftConfig {
 
     /** Read by the core. */
     @AttributeDefinition(
+            name = "Grace period of a stopped bundle",
+            description = "How long the node stays a member after the plug-in's bundle is stopped, before `on_stop` "
+                    + "applies. Unloading the plug-in or removing it from `plugins.default_startups` acts at once.")
+    @Takes(value = Takes.Form.DURATION, from = "0", to = "24h")
+    String stop__grace__period() default "5m";
+
+    /** Read by the core. */
+    @AttributeDefinition(
             name = "Replicas",
             description = "Number of nodes that store each persistent session owned by this node.")
     @Takes(from = "2", to = "7")
@@ -420,6 +429,15 @@ public @interface RaftConfig {
             type = AttributeType.PASSWORD)
     @Takes(change = "rebuilds both")
     String secret() default "";
+
+    /** Secondary secret. */
+    @AttributeDefinition(
+            name = "Secondary secret",
+            description = "A second secret that this node accepts from other nodes, so that `secret` can be "
+                    + "rotated one node at a time.",
+            type = AttributeType.PASSWORD)
+    @Takes(change = "rebuilds both")
+    String secondary__secret() default "";
 
     /** Explicitly open. */
     @AttributeDefinition(

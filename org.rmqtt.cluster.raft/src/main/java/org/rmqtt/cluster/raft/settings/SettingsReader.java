@@ -44,7 +44,7 @@ public final class SettingsReader {
         }
         String own = discovery == null ? raftPeers.addresses().get(nodeId) : discovery.bind(discovery.raftPort());
         String bind = config.laddr().isEmpty() ? own : config.laddr();
-        Security security = security(config, bind, discovery != null);
+        Security security = withSecondarySecret(security(config, bind, discovery != null), config.secondary__secret());
         CHECK.within("min_replicas", config.min__replicas(), 1, config.replicas());
         Duration timeout = parseDuration(config.raft_grpc__timeout());
         String storage = config.storage_dir();
@@ -94,7 +94,8 @@ public final class SettingsReader {
                 config.node__grpc__client__concurrency__limit(),
                 config.replicas(),
                 config.min__replicas(),
-                config.on__stop().equals("drain"));
+                config.on__stop().equals("drain"),
+                parseDuration(config.stop__grace__period()));
     }
 
     /** What the log should say about keys that mean something else here. */
@@ -220,6 +221,26 @@ public final class SettingsReader {
                             + " networks that only nodes can reach, insecure = true");
         }
         return new Security(null, null, null, config.secret(), false, true);
+    }
+
+    private static Security withSecondarySecret(Security security, String secondary) {
+        if (secondary.isEmpty()) {
+            return security;
+        }
+        if (security.secret() == null || (security.secretTls() && secondary.length() < SecretTls.MIN_LENGTH)) {
+            throw CHECK.bad(
+                    "secondary_secret",
+                    "***",
+                    "it requires secret, and at least " + SecretTls.MIN_LENGTH + " characters");
+        }
+        return new Security(
+                security.certificate(),
+                security.key(),
+                security.trusted(),
+                security.secret(),
+                security.insecure(),
+                security.secretTls(),
+                secondary);
     }
 
     private static boolean isLoopback(String bind) {

@@ -14,6 +14,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
+import java.util.Set;
+import java.util.TreeSet;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.util.MD5FileUtil;
 import org.rmqtt.api.cluster.NewerReleaseException;
@@ -125,16 +127,24 @@ public final class SnapshotFile {
     }
 
     /**
-     * Makes the first snapshot of a new cluster from a back-up.
+     * Makes the first snapshot of a new cluster from a backup.
      *
+     * @return the other nodes whose data it refers to
      * @throws IOException also if the sum is wrong
      */
-    public static void convertBackup(Path backup, Path target, StateMachine machine) throws IOException {
+    public static Set<Long> convertBackup(Path backup, Path target, StateMachine machine, long nodeId)
+            throws IOException {
+        Set<Long> others = new TreeSet<>();
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
         readContent(
                 backup,
-                (compression, in) ->
-                        writeContent(Disk.REAL, target, temporary, compression, out -> machine.convertBackup(in, out)));
+                (compression, in) -> writeContent(
+                        Disk.REAL,
+                        target,
+                        temporary,
+                        compression,
+                        out -> others.addAll(machine.convertBackup(in, out, nodeId))));
+        return others;
     }
 
     private static void readContent(Path file, Sink sink) throws IOException {

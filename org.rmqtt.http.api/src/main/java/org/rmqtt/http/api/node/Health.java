@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -30,6 +31,9 @@ public final class Health {
     private final List<Readiness> plugins;
     private final Path dataDir;
     private final BooleanSupplier isClusterListed;
+    private final IntSupplier configuredListeners;
+    /** A listener that is added later does not make the node unready while it opens. */
+    private volatile boolean hasStarted;
 
     /** Looks at lists that may change; {@code isClusterListed} says whether the node is configured to start the Raft plug-in. */
     public Health(
@@ -37,7 +41,9 @@ public final class Health {
             Supplier<List<ListenerInfo>> listeners,
             List<Readiness> plugins,
             Path dataDir,
-            BooleanSupplier isClusterListed) {
+            BooleanSupplier isClusterListed,
+            IntSupplier configuredListeners) {
+        this.configuredListeners = configuredListeners;
         this.isClusterListed = isClusterListed;
         this.runtime = runtime;
         this.listeners = listeners;
@@ -103,12 +109,17 @@ public final class Health {
         if (all.isEmpty()) {
             return List.of("listeners: no listener is open");
         }
+        if (!hasStarted && all.size() < configuredListeners.getAsInt()) {
+            return List.of("listeners: not all listeners have opened yet");
+        }
+        hasStarted = true;
         Stream<String> closed = all.stream()
                 .filter(listener -> !listener.trouble().isEmpty())
                 .map(listener -> "listener " + listener.name() + ": " + listener.trouble());
         Stream<String> refusing = plugins.stream()
                 .filter(plugin ->
-                        plugin instanceof SecurityServices && !plugin.trouble().isEmpty())
+                        plugin instanceof SecurityServices || plugin.plugin().equals(Readiness.ADMISSION))
+                .filter(plugin -> !plugin.trouble().isEmpty())
                 .map(plugin -> "listeners: " + plugin.trouble());
         return Stream.concat(closed, refusing).toList();
     }

@@ -20,6 +20,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.rmqtt.api.broker.PluginRegistry;
@@ -280,6 +281,17 @@ public final class PluginActions {
                     && !names(section, "disabled_default_startups").contains(plugin);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
+        }
+    }
+
+    /** How many listeners the configuration has. */
+    public int configuredListeners() {
+        try {
+            Configuration[] found =
+                    configurations.listConfigurations("(service.factoryPid=org.rmqtt.transport.listener)");
+            return found == null ? 0 : found.length;
+        } catch (IOException | InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
         }
     }
 

@@ -93,4 +93,17 @@ class AlarmsTest {
                 .extracting(Finding::text)
                 .containsExactly("sessions with only one replica: 3");
     }
+
+    @Test
+    void aListenerIsFullWhileItHasOnlyRefusedConnectionsForTenSeconds() {
+        ConnectionLimitWatch watch = new ConnectionLimitWatch();
+        long second = 1_000_000_000;
+        assertThat(watch.isFull("tcp", 100, 0, 0)).isFalse();
+        assertThat(watch.isFull("tcp", 100, 3, 5 * second)).isFalse();
+        assertThat(watch.isFull("tcp", 100, 6, 10 * second)).isTrue();
+        assertThat(watch.isFull("tcp", 101, 9, 15 * second)).isFalse();
+        assertThat(watch.isFull("tcp", 101, 9, 25 * second))
+                .as("nobody has tried")
+                .isFalse();
+    }
 }

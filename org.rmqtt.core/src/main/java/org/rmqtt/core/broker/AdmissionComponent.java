@@ -1,0 +1,54 @@
+package org.rmqtt.core.broker;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Reference;
+import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.core.client.AdmissionWatch;
+
+/** Reports a node that refuses all clients: at a capacity limit with an alarm, and otherwise as not ready. */
+@Component(configurationPolicy = ConfigurationPolicy.IGNORE)
+public final class AdmissionComponent implements AlarmSource, Readiness {
+    private final Broker broker;
+
+    /** Reports on the running broker. */
+    @Activate
+    public AdmissionComponent(@Reference BrokerHolder holder) {
+        broker = holder.broker();
+    }
+
+    private Optional<String> outage(boolean isCapacityLimit) {
+        return broker.gate()
+                .admissions()
+                .outage(broker.env().nanoTime())
+                .filter(outage -> outage.isCapacityLimit() == isCapacityLimit)
+                .map(AdmissionWatch.Outage::text);
+    }
+
+    @Override
+    public List<AlarmSource.Condition> conditions() {
+        return outage(true).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream()
+                .toList();
+    }
+
+    @Override
+    public String plugin() {
+        return ADMISSION;
+    }
+
+    @Override
+    public CompletionStage<Void> ready() {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public String trouble() {
+        return outage(false).orElse("");
+    }
+}

@@ -1,0 +1,90 @@
+package org.rmqtt.core.cluster;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Holds the cluster's log, or an {@link AbsentLog} while the plug-in is suspended. Thread-safe. */
+final class LogSlot {
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+
+    private final Cluster cluster;
+    private volatile @Nullable CommandLog log;
+
+    LogSlot(Cluster cluster) {
+        this.cluster = cluster;
+    }
+
+    @Nullable
+    CommandLog current() {
+        return log;
+    }
+
+    /** Returns the previous log. */
+    synchronized @Nullable CommandLog use(@Nullable CommandLog newLog) {
+        CommandLog before = log;
+        log = newLog;
+        cluster.replica.use(newLog);
+        if (before instanceof AbsentLog absent) {
+            absent.end();
+        }
+        return before;
+    }
+
+    /** Blocks until the commands in flight have finished, and returns the placeholder for the log. */
+    AbsentLog suspend(CommandLog oldLog) {
+        AbsentLog absent = new AbsentLog(cluster.parts.env());
+        cluster.await(() -> oldLog.equals(log) ? holdCommands(oldLog, absent) : Operations.DONE, Cluster.LEAVE_MILLIS);
+        replace(oldLog, absent);
+        return absent;
+    }
+
+    private CompletableFuture<Void> holdCommands(CommandLog oldLog, AbsentLog absent) {
+        LOG.info("Node {} remains a cluster member while the plug-in is stopped or updated", cluster.parts.nodeId());
+        cluster.heartbeat.suspend(absent);
+        cluster.inboxes.rest(true);
+        return new LeaveOperation(cluster).suspend().thenRun(() -> {
+            replace(oldLog, absent);
+            Future<?> unused =
+                    cluster.thread.schedule(() -> timeOut(absent), AbsentLog.millisLeft(absent), TimeUnit.MILLISECONDS);
+        });
+    }
+
+    private synchronized void replace(CommandLog oldLog, AbsentLog absent) {
+        if (oldLog.equals(log)) {
+            use(absent);
+        }
+    }
+
+    private void timeOut(AbsentLog absent) {
+        if (absent.equals(log)) {
+            LOG.warn("The cluster plug-in has not restarted; refusing clients until it starts or on_stop applies");
+            releaseCommands();
+        }
+    }
+
+    /** The plug-in is running again; the cluster's thread. */
+    void resume(CommandLog newLog) {
+        cluster.heartbeat.resume();
+        cluster.inboxes.rest(false);
+        releaseCommands().ifPresent(member -> {
+            cluster.liveness.restart();
+            cluster.readiness.await(newLog, member);
+        });
+    }
+
+    /** Empty if the node has been declared down: commands then wait until it has rejoined. */
+    private Optional<NodeRef> releaseCommands() {
+        return cluster.replica.with(state -> {
+            Optional<NodeRef> member = Optional.ofNullable(cluster.member());
+            member.ifPresent(self -> cluster.parts.log().reopen(cluster.replica));
+            return member;
+        });
+    }
+}
