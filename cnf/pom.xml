@@ -58,7 +58,7 @@
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
     <felix.log.version>1.3.0</felix.log.version>
     <felix.inventory.version>2.0.0</felix.inventory.version>
-    <felix.http.jetty12.version>1.1.8</felix.http.jetty12.version>
+    <felix.http.jetty12.version>2.0.8</felix.http.jetty12.version>
     <felix.http.servlet-api.version>6.1.0</felix.http.servlet-api.version>
     <felix.gogo.runtime.version>1.1.6</felix.gogo.runtime.version>
     <felix.gogo.command.version>1.1.2</felix.gogo.command.version>

@@ -8,6 +8,8 @@ ADD rmqtt-*-linux-${TARGETARCH}.tar.gz /opt/
 RUN mv /opt/rmqtt-* /opt/rmqtt && rm -r /opt/rmqtt/sdk
 
 FROM ${BASE}
+# for the health check
+RUN apt-get update && apt-get install -y --no-install-recommends curl && rm -rf /var/lib/apt/lists/*
 COPY --from=unpacked /opt/rmqtt /opt/rmqtt
 RUN groupadd --system --gid 999 rmqtt && useradd --system --uid 999 --gid 999 --create-home --home-dir /var/lib/rmqtt rmqtt \
     && ln -s /opt/rmqtt/config /var/lib/rmqtt/etc && mkdir -p /var/log/rmqtt \

@@ -2,6 +2,7 @@
 #   printf 'CLUSTER_SECRET=%s\nAPI_TOKEN=%s\n' "$(openssl rand -hex 24)" "$(openssl rand -hex 24)" > .env
 #   docker compose up -d
 # To add a node, add a service and a volume. Anyone may publish and subscribe, so the ports are published on loopback only.
+# If you set http.cert and http.key on the nodes, add NODES_USE_HTTPS=true to .env.
 name: rmqtt
 
 x-node: &node
@@ -19,6 +20,8 @@ x-node: &node
     RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_SEEDS: rmqtt
     RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_EXPECT: 3
     RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET: ${CLUSTER_SECRET:?see the top of compose.yaml}
+    RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECONDARY_SECRET: ${CLUSTER_SECONDARY_SECRET:-}
+    RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_ON_STOP: drain
     RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN: ${API_TOKEN:?see the top of compose.yaml}
     RMQTT_HTTP_LADDR: 0.0.0.0:6060
     RMQTT_LISTENER_TCP_EXTERNAL_PROXY_PROTOCOL: "true"
@@ -30,6 +33,8 @@ services:
   haproxy:
     image: haproxy:lts
     restart: unless-stopped
+    environment:
+      NODES_USE_HTTPS: ${NODES_USE_HTTPS:-false}
     volumes: ["./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro"]
     ports: ["127.0.0.1:1883:1883", "127.0.0.1:6060:6060"]
 

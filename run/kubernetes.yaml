@@ -24,6 +24,7 @@ data:
     plugins.default_startups = ["rmqtt-cluster-raft", "rmqtt-http-api"]
   rmqtt-cluster-raft.toml: |
     laddr = "0.0.0.0:6003"
+    on_stop = "drain"
     node_grpc_addrs = ["1@rmqtt-0.rmqtt:5363", "2@rmqtt-1.rmqtt:5363", "3@rmqtt-2.rmqtt:5363"]
     raft_peer_addrs = ["1@rmqtt-0.rmqtt:6003", "2@rmqtt-1.rmqtt:6003", "3@rmqtt-2.rmqtt:6003"]
 ---
@@ -132,6 +133,7 @@ spec:
             tcpSocket: {port: mqtt}
             periodSeconds: 2
             failureThreshold: 60
+          # If you set http.cert, add "scheme: HTTPS" to both probes.
           readinessProbe:
             httpGet: {path: /api/v1/health/ready, port: http}
             periodSeconds: 5

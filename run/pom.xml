@@ -195,6 +195,13 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
+            <!-- The export would keep the previous version of an upgraded bundle beside the new one. -->
+            <id>clear-export</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration><target><delete dir="${project.build.directory}/export"/></target></configuration>
+          </execution>
+          <execution>
             <id>jar</id>
             <phase>package</phase>
             <goals><goal>run</goal></goals>

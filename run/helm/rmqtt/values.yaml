@@ -26,6 +26,8 @@ allowAnonymous: false
 tls:
   # A kubernetes.io/tls Secret, which opens port 8883. A renewed certificate is loaded without a restart.
   secretName: ""
+  # Serves the dashboard, the API and the probes over HTTPS, with the same certificate.
+  https: false
   # Requires client certificates that the Secret's ca.crt has issued.
   requireClientCertificate: false
 
@@ -48,6 +50,8 @@ persistence:
 serviceMonitor:
   enabled: false
   interval: 30s
+  # With tls.https: serverName, and ca for a private authority.
+  tlsConfig: {}
   labels: {}
 
 resources:

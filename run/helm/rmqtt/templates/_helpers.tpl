@@ -10,3 +10,8 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- define "rmqtt.secret" -}}
 {{ .Values.existingSecret | default (include "rmqtt.name" .) }}
 {{- end }}
+
+{{- define "rmqtt.scheme" -}}
+{{- if and .Values.tls.https (not .Values.tls.secretName) }}{{ fail "tls.https requires tls.secretName" }}{{ end -}}
+{{- if .Values.tls.https }}https{{ else }}http{{ end -}}
+{{- end }}

@@ -26,6 +26,10 @@ data:
     {{- if .Values.tls.secretName }}
     listener.tls.external.cert = "/etc/rmqtt-tls/tls.crt"
     listener.tls.external.key = "/etc/rmqtt-tls/tls.key"
+    {{- if .Values.tls.https }}
+    http.cert = "/etc/rmqtt-tls/tls.crt"
+    http.key = "/etc/rmqtt-tls/tls.key"
+    {{- end }}
     {{- if .Values.tls.requireClientCertificate }}
     listener.tls.external.cross_certificate = true
     listener.tls.external.client_ca_certs = "/etc/rmqtt-tls/ca.crt"
@@ -39,6 +43,9 @@ data:
     max_voters = {{ .Values.cluster.voters }}
     replicas = {{ .Values.cluster.sessionReplicas }}
     compression = "zstd"
+    {{- if not (regexMatch "(?m)^\\s*on_stop\\s*=" (get $plugins "rmqtt-cluster-raft")) }}
+    on_stop = "drain"
+    {{- end }}
     {{- get $plugins "rmqtt-cluster-raft" | nindent 4 }}
   {{- range $name, $content := omit $plugins "rmqtt-cluster-raft" }}
   {{ $name }}.toml: {{ $content | quote }}

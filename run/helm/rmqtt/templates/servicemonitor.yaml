@@ -13,6 +13,10 @@ spec:
       app.kubernetes.io/component: nodes
   endpoints:
     - port: http
+      scheme: {{ include "rmqtt.scheme" . }}
+      {{- with .Values.serviceMonitor.tlsConfig }}
+      tlsConfig: {{ toJson . }}
+      {{- end }}
       interval: {{ .Values.serviceMonitor.interval }}
       authorization:
         credentials: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}

@@ -65,6 +65,8 @@ spec:
               value: {{ .Values.javaOptions | quote }}
             - name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECRET
               valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secret}}
+            - name: RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECONDARY_SECRET
+              valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: cluster-secondary-secret, optional: true}}
             - name: RMQTT_PLUGIN_RMQTT_HTTP_API_HTTP_BEARER_TOKEN
               valueFrom: {secretKeyRef: {name: {{ include "rmqtt.secret" . | quote }}, key: api-token}}
             {{- with .Values.env }}
@@ -75,16 +77,16 @@ spec:
             - {name: http, containerPort: 6060}
           # A rolling update continues only when every session has all its replicas again.
           startupProbe:
-            httpGet: {path: /api/v1/health/replicated, port: http}
+            httpGet: {path: /api/v1/health/replicated, port: http, scheme: {{ include "rmqtt.scheme" . | upper | quote }}}
             periodSeconds: 2
             timeoutSeconds: 6
             failureThreshold: 1800
           readinessProbe:
-            httpGet: {path: /api/v1/health/ready, port: http}
+            httpGet: {path: /api/v1/health/ready, port: http, scheme: {{ include "rmqtt.scheme" . | upper | quote }}}
             periodSeconds: 5
             timeoutSeconds: 6
           livenessProbe:
-            httpGet: {path: /api/v1/health/live, port: http}
+            httpGet: {path: /api/v1/health/live, port: http, scheme: {{ include "rmqtt.scheme" . | upper | quote }}}
             timeoutSeconds: 6
             failureThreshold: 6
           resources: {{ toJson .Values.resources }}

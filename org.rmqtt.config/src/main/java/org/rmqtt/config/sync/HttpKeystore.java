@@ -70,6 +70,8 @@ final class HttpKeystore {
             http.put("org.apache.felix.http.enable", false);
             http.put("org.osgi.service.http.port.secure", http.get("org.osgi.service.http.port"));
             http.put(HTTPS + "enable", true);
+            // probes and load balancers send an address that the certificate does not name
+            http.put(HTTPS + "ssl.sni.hostCheck", false);
             http.put(HTTPS + "keystore", file.toString());
             http.put(HTTPS + "keystore.type", "PKCS12");
             http.put(HTTPS + "keystore.password", password);
