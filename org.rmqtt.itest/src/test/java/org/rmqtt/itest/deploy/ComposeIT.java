@@ -15,8 +15,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,7 +27,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /** The nodes of {@code compose.yaml} with their environment, behind HAProxy with the shipped configuration. */
-@Tag("long")
+@Tag("soak")
 @HeavyLoad
 class ComposeIT {
     private static final String SECRET = "the-secret-of-this-test";
@@ -58,11 +56,8 @@ class ComposeIT {
     }
 
     private void start(int node) throws Exception {
-        Map<String, String> environment = Pattern.compile("(?m)^ +(RMQTT_\\w+): \"?([^\"\n]+)")
-                .matcher(Files.readString(BrokerProcess.root().resolve("run/compose.yaml")))
-                .results()
-                .collect(Collectors.toMap(
-                        line -> line.group(1), line -> line.group(2).replaceAll("\\$\\{.*}", SECRET)));
+        Map<String, String> environment =
+                Containers.composeEnvironment(Map.of("CLUSTER_SECRET", SECRET, "API_TOKEN", SECRET));
         environment.put("RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_REMOVE_AFTER", "16s");
         nodes.put(
                 node,

@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -25,7 +26,10 @@ import org.rmqtt.test.support.Await;
  * Hosts in network namespaces on one bridge, with dnsmasq as their DNS server. The image's directories are mapped below a directory per
  * container.
  */
-final class Containers implements AutoCloseable {
+public final class Containers implements AutoCloseable {
+    /** The variable for {@code node_down_timeout}, which defaults to a value that a busy machine does not reach. */
+    public static final String DOWN_TIMEOUT = "RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_NODE_DOWN_TIMEOUT";
+
     private static final long PID = ProcessHandle.current().pid();
     private static final AtomicInteger NETWORKS = new AtomicInteger();
 
@@ -37,11 +41,11 @@ final class Containers implements AutoCloseable {
     private final Path directory;
     private Process dns;
 
-    Containers(Path directory) {
+    public Containers(Path directory) {
         this.directory = directory;
     }
 
-    void open() throws Exception {
+    public void open() throws Exception {
         namespaces.add(hub);
         ip("netns add " + hub, "-n " + hub + " link add br0 type bridge", "-n " + hub + " link set br0 up");
         plug("", hub, 254);
@@ -62,12 +66,12 @@ final class Containers implements AutoCloseable {
         awaitLog("dns", "read " + hosts);
     }
 
-    String address(int host) {
+    public String address(int host) {
         return subnet + host;
     }
 
     /** From now on, a name resolves to exactly these hosts. */
-    void resolve(String name, int... hosts) throws Exception {
+    public void resolve(String name, int... hosts) throws Exception {
         Files.write(
                 directory.resolve("hosts"),
                 IntStream.of(hosts).mapToObj(host -> address(host) + " " + name).toList());
@@ -93,7 +97,7 @@ final class Containers implements AutoCloseable {
         ip("-n " + hub + " link set port" + host + (isIsolated ? " nomaster" : " master br0"));
     }
 
-    Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
+    public Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
         String namespace = hub + "-" + host;
         if (namespaces.add(namespace)) {
             ip("netns add " + namespace, "-n " + namespace + " link set lo up");
@@ -119,20 +123,39 @@ final class Containers implements AutoCloseable {
         return processes.get(processes.size() - 1);
     }
 
+    /** Installs the build of a source tree in a container. An existing configuration is preserved. */
+    public void install(String name, Path tree) throws Exception {
+        mount(name, "/opt/rmqtt/deploy/entrypoint", Files.readString(tree.resolve("run/entrypoint")));
+        Tools.run(
+                Path.of(map(name, "/opt/rmqtt")),
+                "sh",
+                "-ec",
+                """
+                mkdir -p bin plugins ../../var/lib/rmqtt
+                [ -e config ] || cp -r "$0/config" .
+                cp "$0/run/rmqttd" bin
+                cp "$0/run/healthcheck" deploy
+                ln -sf "$0/run/target/rmqtt.jar" .
+                """,
+                tree.toString());
+    }
+
+    /** The environment of the services of {@code compose.yaml}, with the variables of a {@code .env} file. */
+    public static Map<String, String> composeEnvironment(Map<String, String> variables) throws IOException {
+        String text = Pattern.compile("\\$\\{(\\w+):(?:-([^}]*)|[^}]*)}")
+                .matcher(Files.readString(BrokerProcess.root().resolve("run/compose.yaml")))
+                .replaceAll(variable -> variables.getOrDefault(variable.group(1), variable.group(2)));
+        return Pattern.compile("(?m)^ +([A-Z_]+): \"?([^\"\n]*)")
+                .matcher(text)
+                .results()
+                .collect(Collectors.toMap(line -> line.group(1), line -> line.group(2)));
+    }
+
     /** Runs a command of the image. A container of the same name has the same volumes. */
-    Process runImage(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
-        Path home = Path.of(map(name, "/opt/rmqtt"));
-        if (!Files.exists(home)) {
-            mount(
-                    name,
-                    "/opt/rmqtt/deploy/entrypoint",
-                    Files.readString(BrokerProcess.root().resolve("run/entrypoint")));
-            Tools.run(
-                    home,
-                    "sh",
-                    "-ec",
-                    "mkdir bin plugins; cp -r \"$0/config\" .; ln -s \"$0/run/rmqttd\" bin",
-                    BrokerProcess.root().toString());
+    public Process runImage(int host, String name, Map<String, String> environment, List<String> command)
+            throws Exception {
+        if (!Files.exists(Path.of(map(name, "/opt/rmqtt")))) {
+            install(name, BrokerProcess.root());
         }
         Map<String, String> all = new HashMap<>(environment);
         all.putAll(Map.of(
@@ -143,20 +166,20 @@ final class Containers implements AutoCloseable {
                 "RMQTT_MACHINE",
                 "small",
                 "RMQTT_JAVA_OPTS",
-                Jvm.scriptOptions(),
-                "RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_NODE_DOWN_TIMEOUT",
-                "15s"));
+                Jvm.scriptOptions()));
+        all.putIfAbsent(DOWN_TIMEOUT, "15s");
         return run(
                 host, name, all, command.stream().map(word -> map(name, word)).toList());
     }
 
-    void mount(String container, String file, String content) throws IOException {
+    public void mount(String container, String file, String content) throws IOException {
         Path path = Path.of(map(container, file));
         Files.createDirectories(path.getParent());
         Files.writeString(path, map(container, content));
     }
 
-    private String map(String container, String text) {
+    /** Replaces the paths of the image by those of a container. */
+    public String map(String container, String text) {
         return text.replaceAll(
                 "/(app|etc|opt|var/lib)/rmqtt",
                 Matcher.quoteReplacement(directory.resolve(container).toString()) + "$0");

@@ -219,6 +219,9 @@ class HelmIT {
             return variable.get("value").getAsString();
         }
         JsonObject reference = variable.getAsJsonObject("valueFrom").getAsJsonObject("secretKeyRef");
+        if (reference != null && reference.has("optional")) {
+            return "";
+        }
         return reference == null
                 ? pod
                 : secret(

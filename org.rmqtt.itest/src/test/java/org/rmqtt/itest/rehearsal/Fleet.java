@@ -1,0 +1,101 @@
+package org.rmqtt.itest.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
+
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** The traffic: in each tenant, publishers with QoS 1 and 2, a subscriber, an offline session and a shared group. */
+final class Fleet implements AutoCloseable {
+    final List<Publisher> publishers = new ArrayList<>();
+    final List<Subscriber> subscribers = new ArrayList<>();
+    /** Subscribes on the remote broker. */
+    final Subscriber remote;
+
+    private final List<Subscriber> sleepers = new ArrayList<>();
+
+    Fleet(Site site) {
+        AtomicInteger next = new AtomicInteger();
+        Callable<Socket> roundRobin = () -> {
+            List<Node> nodes = List.copyOf(site.nodes);
+            return nodes.get(next.getAndIncrement() % nodes.size()).dial();
+        };
+        for (String tenant : Production.TENANTS) {
+            Set<String> group = ConcurrentHashMap.newKeySet();
+            for (int i = 1; i <= 2; i++) {
+                publishers.add(new Publisher(tenant, i, roundRobin));
+                subscribers.add(new Subscriber(tenant, "worker" + i, "$share/workers/data/#", 2, group, roundRobin));
+            }
+            subscribers.add(new Subscriber(tenant, "reader", "data/#", 2, ConcurrentHashMap.newKeySet(), roundRobin));
+            sleepers.add(new Subscriber(tenant, "sleeper", "data/#", 2, ConcurrentHashMap.newKeySet(), roundRobin));
+        }
+        subscribers.addAll(sleepers);
+        remote = new Subscriber(
+                "acme",
+                "remote",
+                "data/#",
+                1,
+                ConcurrentHashMap.newKeySet(),
+                () -> new Socket(site.containers.address(Site.REMOTE_BROKER), 1883));
+    }
+
+    /** The clients of the deployment. */
+    List<Device> devices() {
+        return Stream.<Device>concat(publishers.stream(), subscribers.stream()).toList();
+    }
+
+    private Stream<Subscriber> receivers() {
+        return Stream.concat(subscribers.stream(), Stream.of(remote));
+    }
+
+    void start() {
+        receivers().forEach(Device::start);
+        until("all have subscribed", () -> receivers().allMatch(Subscriber::isSubscribed));
+        sleepers.forEach(sleeper -> sleeper.setEnabled(false));
+        publishers.forEach(Device::start);
+    }
+
+    /** Connects or disconnects all devices but the offline ones. */
+    void setOnline(boolean isOnline) {
+        devices().stream().filter(device -> !sleepers.contains(device)).forEach(device -> device.setEnabled(isOnline));
+    }
+
+    /** Each publisher makes progress, and all that it has had acknowledged arrives, also in the offline sessions. */
+    void checkDelivery() {
+        sleepers.forEach(sleeper -> sleeper.setEnabled(true));
+        Map<Publisher, Integer> targets = publishers.stream()
+                .collect(Collectors.toMap(publisher -> publisher, publisher -> publisher.acknowledged() + 1));
+        targets.forEach((publisher, count) -> {
+            until(publisher + " gets an acknowledgement", () -> publisher.acknowledged() >= count);
+            receivers()
+                    .filter(subscriber -> subscriber.tenant.equals(publisher.tenant))
+                    .forEach(subscriber -> until(
+                            subscriber + " lacks no acknowledged message",
+                            () -> IntStream.range(0, count)
+                                    .mapToObj(publisher::payload)
+                                    .filter(payload -> !subscriber.received.contains(payload))
+                                    .limit(10)
+                                    .toList(),
+                            List::isEmpty));
+        });
+        sleepers.forEach(sleeper -> sleeper.setEnabled(false));
+        assertThat(Stream.concat(devices().stream(), Stream.of(remote)).flatMap(device -> device.violations.stream()))
+                .isEmpty();
+    }
+
+    @Override
+    public void close() {
+        devices().forEach(Device::close);
+        remote.close();
+    }
+}

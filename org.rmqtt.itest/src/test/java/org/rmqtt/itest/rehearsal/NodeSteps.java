@@ -1,0 +1,139 @@
+package org.rmqtt.itest.rehearsal;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
+
+import java.nio.file.Files;
+import java.nio.file.StandardCopyOption;
+import java.util.Map;
+import java.util.function.IntSupplier;
+import org.rmqtt.itest.fixture.BrokerProcess;
+
+/** Restarts, membership changes, upgrades and restores, as the manual describes them. */
+final class NodeSteps {
+    private NodeSteps() {}
+
+    static void restartOne(Stage stage) throws Exception {
+        restart(stage, stage.anyNode());
+    }
+
+    static void restart(Stage stage, Node node) throws Exception {
+        restart(stage, node, () -> {});
+    }
+
+    private static void restart(Stage stage, Node node, Bystander.Procedure whileStopped) throws Exception {
+        stage.bystander().during(node, () -> {
+            node.stop();
+            whileStopped.run();
+            stage.site().start(node);
+            Site.awaitReplicated(node);
+        });
+    }
+
+    static void restartAll(Stage stage) throws Exception {
+        signalAll(stage.site(), "TERM");
+        assertThat(stage.site().nodes.stream().map(Node::awaitExit))
+                .as("exit codes")
+                .containsOnly(0);
+        for (Node node : stage.site().nodes) {
+            stage.site().start(node);
+        }
+    }
+
+    private static void signalAll(Site site, String signal) throws Exception {
+        for (Node node : site.nodes) {
+            node.signal(signal);
+        }
+        site.nodes.forEach(Node::awaitExit);
+    }
+
+    static void upgrade(Stage stage) throws Exception {
+        for (Node node : stage.site().nodes) {
+            restart(stage, node, () -> {
+                Files.move(
+                        node.log(),
+                        node.log().resolveSibling("previous-" + node.name + ".log"),
+                        StandardCopyOption.REPLACE_EXISTING);
+                stage.site().containers.install(node.name, BrokerProcess.root());
+            });
+            stage.fleet().checkDelivery();
+        }
+    }
+
+    static void replaceDisk(Stage stage) throws Exception {
+        Node node = stage.anyNode();
+        node.raftKeys.clear();
+        restart(stage, node, () -> node.exec("rm -r data"));
+    }
+
+    /** Adds a fourth node and moves clients to it, then drains and removes one. */
+    static void growAndShrink(Stage stage) throws Exception {
+        Site site = stage.site();
+        Node member = stage.anyNode();
+        Node added = site.provision(BrokerProcess.root());
+        stage.bystander().during(added, () -> {
+            if (site.deployment == Deployment.LISTS) {
+                member.call(
+                        "PUT",
+                        "/cluster/nodes/" + added.id(),
+                        Map.of("grpc_addr", added.address() + ":5363", "raft_addr", added.address() + ":6003"));
+            }
+            site.writeAddressLists(added);
+            site.start(added);
+            Site.awaitReplicated(added);
+        });
+        stage.model().check(added);
+        IntSupplier connections = () ->
+                stage.fleet().devices().stream().mapToInt(Device::connections).sum();
+        int before = connections.getAsInt();
+        member.call("PUT", "/cluster/rebalance", Map.of("node_id", added.id(), "percent", 50));
+        member.api().await("/cluster/rebalance", progress -> !progress.text().contains("true"));
+        until("clients have moved", () -> connections.getAsInt() > before);
+        Site.awaitReplicated(added);
+        // a StatefulSet removes its highest ordinal
+        remove(stage, site.deployment == Deployment.HELM ? added : stage.anyNode());
+    }
+
+    private static void remove(Stage stage, Node node) throws Exception {
+        Node other = stage.otherThan(node);
+        stage.bystander().during(node, () -> {
+            other.call("PUT", "/nodes/" + node.id() + "/drain", null);
+            assertThat(node.awaitExit()).as("exit code after a drain").isZero();
+            stage.site().nodes.remove(node);
+            stage.site().publishAddresses();
+            if (stage.site().deployment == Deployment.LISTS) {
+                other.call("DELETE", "/cluster/nodes/" + node.id(), null);
+            }
+        });
+    }
+
+    /** The clients go offline first, so that the backups have every acknowledged message. */
+    static void restore(Stage stage) throws Exception {
+        Site site = stage.site();
+        Node first = stage.anyNode();
+        stage.fleet().setOnline(false);
+        first.api().await("/clients?connected=true", clients -> !clients.text().contains("$tenant"));
+        site.nodes.forEach(Site::awaitReplicated);
+        if (site.deployment.isCluster()) {
+            first.exec("rm -f state state.md5; rmqttd cluster backup state");
+        }
+        for (Node node : site.nodes) {
+            node.exec(
+                    "rmqttd store backup backup/sessions; for name in config secrets bans http-api-tokens; do [ ! -e data/$name ] || cp -a data/$name backup; done");
+        }
+        signalAll(site, "KILL");
+        for (Node node : site.nodes) {
+            node.exec("rm -r data; mv backup data");
+            node.host = site.freeHost();
+        }
+        if (site.deployment.isCluster()) {
+            first.exec("rmqttd cluster restore state");
+        }
+        for (Node node : site.nodes) {
+            site.writeAddressLists(node);
+            site.start(node);
+        }
+        site.nodes.forEach(Site::awaitReplicated);
+        stage.fleet().setOnline(true);
+    }
+}

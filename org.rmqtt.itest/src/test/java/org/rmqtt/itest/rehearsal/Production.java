@@ -1,0 +1,81 @@
+package org.rmqtt.itest.rehearsal;
+
+import com.google.gson.Gson;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/** The credentials and settings that an operator adds to the shipped files, following the production checklist. */
+final class Production {
+    static final String RAFT = "rmqtt-cluster-raft";
+    static final String HTTP_API = "rmqtt-http-api";
+    static final String SYS_TOPIC = "rmqtt-sys-topic";
+    static final String BRIDGE = "rmqtt-bridge-egress-mqtt";
+    /** All credentials contain this, so that the logs can be searched for them. */
+    static final String MARKER = "confidential";
+
+    static final String TOKEN = MARKER + "-api-token";
+    static final String PASSWORD = MARKER + "-password";
+    static final List<String> TENANTS = List.of("acme", "globex");
+    static final int MAX_SESSIONS = 2000;
+
+    /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
+    static final Map<String, String> GENERAL =
+            Map.of("console.password", quote(PASSWORD), "mqtt.max_sessions", Integer.toString(MAX_SESSIONS));
+
+    static final Map<String, String> LISTENERS = Map.of(
+            "http.laddr", "'0.0.0.0:6060'",
+            "http.cert", "'/etc/rmqtt-tls/tls.crt'",
+            "http.key", "'/etc/rmqtt-tls/tls.key'",
+            "listener.tls.external.cert", "'/etc/rmqtt-tls/tls.crt'",
+            "listener.tls.external.key", "'/etc/rmqtt-tls/tls.key'",
+            "listener.tcp.external.allow_anonymous", "false",
+            "listener.tls.external.allow_anonymous", "false",
+            "listener.ws.external.allow_anonymous", "false");
+
+    /** The content of each plug-in's file, except the cluster's. */
+    final Map<String, String> plugins = new TreeMap<>();
+
+    String secret = MARKER + "-cluster-secret";
+    String secondarySecret = "";
+
+    Production(String remoteBroker) {
+        plugins.put(HTTP_API, "metrics_sample_interval = '1s'\nmessage_expiry_interval = '0'\n");
+        plugins.put(SYS_TOPIC, "publish_interval = '1m'\n");
+        plugins.put("rmqtt-auth-file", "password_file = '/var/lib/rmqtt/passwd'\n");
+        plugins.put("rmqtt-tenants", "username_separator = '@'\n");
+        plugins.put("rmqtt-acl", "rules = [['deny', 'all', 'pubsub', ['vault/#']], ['allow', 'all']]\n");
+        plugins.put(
+                BRIDGE,
+                """
+                [[bridges]]
+                enable = true
+                name = "plant"
+                server = "tcp://%s:1883"
+                [[bridges.entries]]
+                local.topic_filter = "$tenant/acme/data/#"
+                remote.topic = "data/bridged"
+                """
+                        .formatted(remoteBroker));
+    }
+
+    static String user(String tenant) {
+        return "device@" + tenant;
+    }
+
+    /** A string or a list in TOML, or any value in JSON. */
+    static String quote(Object value) {
+        return new Gson().toJson(value);
+    }
+
+    /** A TOML file with top-level keys added or replaced. */
+    static String withKeys(String toml, Map<String, String> keys) {
+        String text = toml;
+        for (Map.Entry<String, String> key : keys.entrySet()) {
+            text = key.getKey() + " = " + key.getValue() + "\n"
+                    + text.replaceFirst("(?m)^" + Pattern.quote(key.getKey()) + " *= *(\\[[^]]*]|.*)", "");
+        }
+        return text;
+    }
+}

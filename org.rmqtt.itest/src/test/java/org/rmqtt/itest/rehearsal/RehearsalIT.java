@@ -1,0 +1,31 @@
+package org.rmqtt.itest.rehearsal;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.test.support.Await;
+import org.rmqtt.test.support.load.HeavyLoad;
+
+/** A fixed sequence of {@code run/rehearse} in the Compose layout. It does not judge waiting times. */
+@Tag("long")
+@HeavyLoad
+class RehearsalIT {
+    @Test
+    void aSecuredClusterSurvivesItsOperator(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
+            throws Exception {
+        try (Rehearsal rehearsal =
+                new Rehearsal(new Site(Deployment.COMPOSE, directory, Map.of()), new Random(1), Await.TIMEOUT)) {
+            rehearsal.start(BrokerProcess.root());
+            for (String step : List.of(
+                    "set-by-shell", "reconfigure-follower", "restart-cluster-bundle", "grow-and-shrink", "restore")) {
+                rehearsal.perform(Step.named(step));
+            }
+        }
+    }
+}

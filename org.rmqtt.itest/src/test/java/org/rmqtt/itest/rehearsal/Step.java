@@ -1,0 +1,59 @@
+package org.rmqtt.itest.rehearsal;
+
+import java.util.List;
+import java.util.function.Predicate;
+
+/**
+ * One thing that an operator does.
+ *
+ * @param weight how often it occurs in each shuffled deck of steps; 0 if it runs only on request
+ * @param disconnects whether it may close the connections of clients
+ */
+record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean disconnects, Action action) {
+    /** The first step of a run that starts on the previous release. */
+    static final String UPGRADE = "upgrade";
+
+    static final List<Step> ALL = List.of(
+            new Step("set-by-file", 1, any -> true, true, SettingSteps::byFile),
+            new Step("set-by-api", 4, any -> true, false, SettingSteps::byApi),
+            new Step("set-by-shell", 3, Deployment::isCluster, false, SettingSteps::byShell),
+            new Step("set-by-console", 4, any -> true, false, SettingSteps::byConsole),
+            // fails with a read-only configuration directory, where the saved value hides the edit
+            new Step("set-by-api-then-file", 0, any -> true, true, SettingSteps::byApiThenFile),
+            new Step("roll-back", 3, Deployment::isCluster, false, SettingSteps::rollBack),
+            new Step("sighup", 4, any -> true, false, SettingSteps::reload),
+            new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
+            new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),
+            new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
+            new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
+            new Step("update-bundle", 5, any -> true, false, PluginSteps::updateBundle),
+            new Step("restart-cluster-bundle", 4, Deployment::isCluster, false, PluginSteps::restartClusterBundle),
+            new Step("update-cluster-bundle", 3, Deployment::isCluster, false, PluginSteps::updateClusterBundle),
+            new Step("unload-cluster", 2, Deployment::isContainer, true, PluginSteps::unloadCluster),
+            new Step("reconfigure-follower", 5, Deployment::isCluster, false, PluginSteps::reconfigureFollower),
+            new Step("reconfigure-leader", 5, Deployment::isCluster, false, PluginSteps::reconfigureLeader),
+            new Step("reconfigure-all", 3, Deployment::isCluster, false, PluginSteps::reconfigureAll),
+            new Step("rotate-secret", 1, Deployment::isCluster, true, PluginSteps::rotateSecret),
+            new Step("restart-node", 3, any -> true, true, NodeSteps::restartOne),
+            new Step("restart-all", 1, Deployment::isCluster, true, NodeSteps::restartAll),
+            new Step("replace-disk", 1, Deployment::isCluster, true, NodeSteps::replaceDisk),
+            new Step("grow-and-shrink", 1, Deployment::isCluster, true, NodeSteps::growAndShrink),
+            new Step("restore", 1, any -> true, true, NodeSteps::restore),
+            new Step(UPGRADE, 0, any -> true, true, NodeSteps::upgrade));
+
+    interface Action {
+        void run(Stage stage) throws Exception;
+    }
+
+    static Step named(String name) {
+        return ALL.stream()
+                .filter(step -> step.name.equals(name))
+                .findFirst()
+                .orElseThrow(() -> new IllegalArgumentException("unknown step " + name + "; the steps are " + ALL));
+    }
+
+    @Override
+    public String toString() {
+        return name;
+    }
+}
