@@ -6,6 +6,7 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.unix.UnixChannelOption;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.transport.connection.FlushQueues;
 import org.rmqtt.transport.quic.QuicServer;
 import org.rmqtt.transport.tls.CertificateStore;
+import org.rmqtt.transport.tls.Revocations;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,6 +43,7 @@ final class Listener implements ListenerInfo {
     private final Admission admission = new Admission();
     private final RefusalLog refusals = new RefusalLog(LOG::info);
     private final Duration certificateInterval;
+    private final Revocations revocations;
 
     /** The UDP sockets that are open: that of now, and earlier ones that still have connections. */
     private final Map<Channel, QuicServer> quic = new ConcurrentHashMap<>();
@@ -60,8 +63,15 @@ final class Listener implements ListenerInfo {
      * A listener that does not listen yet.
      *
      * @param certificateInterval how often the files of the certificate are looked at
+     * @param dataDirectory where downloaded CRLs are persisted; null for nowhere
      */
-    Listener(ListenerSettings settings, SessionLoops loops, ConnectionGate gate, Duration certificateInterval) {
+    Listener(
+            ListenerSettings settings,
+            SessionLoops loops,
+            ConnectionGate gate,
+            Duration certificateInterval,
+            Path dataDirectory) {
+        this.revocations = new Revocations(settings.name(), dataDirectory);
         this.certificateInterval = certificateInterval;
         this.terms = new Terms(settings, null);
         this.loops = loops;
@@ -160,8 +170,9 @@ final class Listener implements ListenerInfo {
             return null;
         }
         CertificateStore store = settings.socket().kind() == ListenerKind.QUIC
-                ? new CertificateStore(settings.name(), settings.tls(), certificateInterval, QuicServer::context)
-                : new CertificateStore(settings.name(), settings.tls(), certificateInterval);
+                ? new CertificateStore(
+                        settings.name(), settings.tls(), revocations, certificateInterval, QuicServer::context)
+                : new CertificateStore(settings.name(), settings.tls(), revocations, certificateInterval);
         store.whenRevocationsChange(this::closeRevoked);
         return store;
     }

@@ -1,22 +1,26 @@
 package org.rmqtt.transport.listener;
 
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
-import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.transport.tls.CertificateStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,13 +30,13 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = ListenerComponent.PID,
-        service = {ListenerInfo.class, Runnable.class},
+        service = {ListenerInfo.class, Runnable.class, AlarmSource.class},
         property = "rmqtt.reload=listener",
         immediate = true,
         configurationPid = ListenerComponent.PID,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = ListenerConfig.class, factory = true)
-public final class ListenerComponent implements ListenerInfo, Runnable {
+public final class ListenerComponent implements ListenerInfo, Runnable, AlarmSource {
     /** The factory PID; the name behind the tilde is the name of the listener. */
     public static final String PID = "org.rmqtt.transport.listener";
 
@@ -45,6 +49,7 @@ public final class ListenerComponent implements ListenerInfo, Runnable {
     private final String pid;
     private final SessionLoops loops;
     private final ConnectionGate gate;
+    private final Path dataDirectory;
 
     /** Null until a configuration could be read. */
     private volatile Listener listener;
@@ -62,10 +67,23 @@ public final class ListenerComponent implements ListenerInfo, Runnable {
      */
     @Activate
     public ListenerComponent(
+            BundleContext context,
             Map<String, Object> properties,
             @Reference SessionLoops loops,
             @Reference ConnectionGate gate,
-            @Reference(target = "(osgi.condition.id=rmqtt.boot.complete)") Condition booted) {
+            @Reference(target = "(osgi.condition.id=rmqtt.boot.complete)")
+                    org.osgi.service.condition.Condition booted) {
+        this(
+                properties,
+                loops,
+                gate,
+                Optional.ofNullable(context.getProperty("rmqtt.data.dir"))
+                        .map(Path::of)
+                        .orElse(null));
+    }
+
+    ListenerComponent(Map<String, Object> properties, SessionLoops loops, ConnectionGate gate, Path dataDirectory) {
+        this.dataDirectory = dataDirectory;
         pid = properties.getOrDefault(SERVICE_PID, PID).toString();
         this.loops = loops;
         this.gate = gate;
@@ -93,7 +111,7 @@ public final class ListenerComponent implements ListenerInfo, Runnable {
         try {
             ListenerSettings settings = ListenerSettingsParser.parse(pid, wanted);
             if (listener == null) {
-                listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL);
+                listener = new Listener(settings, loops, gate, CERTIFICATE_INTERVAL, dataDirectory);
                 listener.open();
             } else {
                 listener.modify(settings);
@@ -184,6 +202,12 @@ public final class ListenerComponent implements ListenerInfo, Runnable {
     @Override
     public boolean admitsAnybody() {
         return listener != null && listener.admitsAnybody();
+    }
+
+    @Override
+    public List<AlarmSource.Condition> conditions() {
+        CertificateStore certificates = listener == null ? null : listener.certificates();
+        return certificates == null ? List.of() : certificates.alarms(Instant.now());
     }
 
     @Override

@@ -25,7 +25,7 @@ public final class PlainListener implements AutoCloseable {
             throw new IllegalArgumentException("unknown listener key: " + String.join(", ", unknown));
         }
         listener = new Listener(
-                ListenerSettingsParser.parse(name, keys), loops, gate, ListenerComponent.CERTIFICATE_INTERVAL);
+                ListenerSettingsParser.parse(name, keys), loops, gate, ListenerComponent.CERTIFICATE_INTERVAL, null);
         listener.open();
     }
 

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -14,6 +15,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,49 +27,61 @@ import org.slf4j.LoggerFactory;
  */
 public final class CertificateStore implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateStore.class);
+    private static final String ALARM = "certificate";
+    private static final int MAX_PROBLEMS = 5;
 
     private final String listener;
     private final TlsSettings settings;
+    private final Revocations revocations;
     private final BiFunction<KeyMaterial, TlsSettings, SslContext> builder;
     private final ScheduledExecutorService watcher;
     private volatile SslContext context;
     private volatile Instant end;
     private volatile ClientTrust trust;
     private volatile Runnable onRevocation = () -> {};
-    private KeyMaterial material;
+    private volatile String certificateFailure = "";
+    private volatile List<String> revocationProblems = List.of();
+    private List<X509Certificate> authorities;
     private List<String> seen;
 
     /**
      * Reads the files and begins to watch them.
      *
      * @param listener the name of the listener, for the log
+     * @param revocations those that the listener already knows
      * @param interval how often to look for changes
      * @throws IllegalStateException if a file cannot be used; the message names it
      */
-    public CertificateStore(String listener, TlsSettings settings, Duration interval) {
-        this(listener, settings, interval, TlsContexts::build);
+    public CertificateStore(String listener, TlsSettings settings, Revocations revocations, Duration interval) {
+        this(listener, settings, revocations, interval, TlsContexts::build);
     }
 
     /** The same with contexts of another kind, whose builder throws an {@link IllegalArgumentException} that names the file. */
     public CertificateStore(
             String listener,
             TlsSettings settings,
+            Revocations revocations,
             Duration interval,
             BiFunction<KeyMaterial, TlsSettings, SslContext> builder) {
         this.builder = builder;
         this.listener = listener;
         this.settings = settings;
+        this.revocations = revocations;
         this.seen = fingerprint();
-        this.context = read();
+        try {
+            read(true);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalStateException(e.getMessage(), e);
+        }
         this.watcher = Executors.newSingleThreadScheduledExecutor(task -> {
             Thread thread = new Thread(task, "rmqtt-certificates-" + listener);
             thread.setDaemon(true);
             return thread;
         });
         watcher.scheduleWithFixedDelay(this::check, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
-        RevocationSource revocations = settings.revocations();
-        if (revocations != null && revocations.file() == null) {
-            long millis = revocations.refresh().toMillis();
+        RevocationSource source = settings.revocations();
+        if (source != null && source.file() == null) {
+            long millis = source.refresh().toMillis();
             watcher.scheduleWithFixedDelay(this::refreshRevocations, millis, millis, TimeUnit.MILLISECONDS);
         }
     }
@@ -81,20 +96,51 @@ public final class CertificateStore implements AutoCloseable {
         onRevocation = listener;
     }
 
+    /** What is wrong with the certificate and the revocation lists now. Does not block. */
+    public List<AlarmSource.Condition> alarms(Instant now) {
+        List<AlarmSource.Condition> alarms = new ArrayList<>();
+        String failure = certificateFailure;
+        if (!failure.isEmpty()) {
+            alarms.add(new AlarmSource.Condition(ALARM, listener + " reload", failure));
+        }
+        List<String> problems = new ArrayList<>(revocationProblems);
+        problems.addAll(revocations.expired(settings, now));
+        if (!problems.isEmpty()) {
+            alarms.add(new AlarmSource.Condition(ALARM, listener + " CRL", describe(problems)));
+        }
+        return alarms;
+    }
+
+    private String describe(List<String> problems) {
+        return "Listener " + listener + " has no current CRL: "
+                + problems.stream().limit(MAX_PROBLEMS).collect(Collectors.joining("; "))
+                + "; revoked certificates stay revoked";
+    }
+
     private void refreshRevocations() {
         try {
-            use(settings.clientTrust(material));
+            readRevocations(authorities, false);
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Listener {} failed to reload the CRL: {}; the previous revocation lists stay active",
-                    listener,
-                    e.getMessage());
+            report(List.of(e.toString()));
         }
     }
 
-    private void use(ClientTrust fresh) {
+    private void report(List<String> problems) {
+        if (!problems.isEmpty() && !problems.equals(revocationProblems)) {
+            LOG.error("{}", describe(problems));
+        }
+        revocationProblems = problems;
+    }
+
+    private void readRevocations(List<X509Certificate> trusted, boolean isOpening) {
+        Revocations.Result result = revocations.refresh(settings, trusted, isOpening);
         ClientTrust before = trust;
+        ClientTrust fresh = new ClientTrust(trusted, result.revoked());
         trust = fresh;
+        report(result.problems());
+        revocations
+                .expired(settings, Instant.now())
+                .forEach(text -> LOG.warn("Listener {}: {}; using it anyway", listener, text));
         if (before != null && !fresh.revokesTheSameAs(before)) {
             LOG.info("Listener {} reloaded the CRL: the list of revoked certificates has changed", listener);
             onRevocation.run();
@@ -116,22 +162,20 @@ public final class CertificateStore implements AutoCloseable {
         return end;
     }
 
-    private SslContext read() {
-        try {
-            KeyMaterial own = KeyMaterial.read(settings.certificate(), settings.key(), settings.keyPassword());
-            SslContext fresh = builder.apply(own, settings);
-            use(settings.clientTrust(own));
-            material = own;
-            own.warnings(Instant.now())
-                    .forEach(warning -> LOG.warn("Listener {}: {}: {}", listener, settings.certificate(), warning));
-            end = own.chain().stream()
-                    .map(each -> each.getNotAfter().toInstant())
-                    .min(Comparator.naturalOrder())
-                    .orElseThrow();
-            return fresh;
-        } catch (IllegalArgumentException e) {
-            throw new IllegalStateException(e.getMessage(), e);
-        }
+    /** Once the listener is open, a CRL that cannot be read does not keep a new certificate from being used. */
+    private void read(boolean isOpening) {
+        KeyMaterial own = KeyMaterial.read(settings.certificate(), settings.key(), settings.keyPassword());
+        SslContext fresh = builder.apply(own, settings);
+        List<X509Certificate> trusted = settings.trusted(own);
+        readRevocations(trusted, isOpening);
+        authorities = trusted;
+        own.warnings(Instant.now())
+                .forEach(warning -> LOG.warn("Listener {}: {}: {}", listener, settings.certificate(), warning));
+        end = own.chain().stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        context = fresh;
     }
 
     /** On the watcher's thread. A change is taken when the files look the same twice, so that they are written fully. */
@@ -151,13 +195,14 @@ public final class CertificateStore implements AutoCloseable {
     private void load(List<String> files) {
         seen = files;
         try {
-            context = read();
+            read(false);
+            certificateFailure = "";
             LOG.info("Listener {} reloaded the certificate {}", listener, settings.certificate());
         } catch (RuntimeException e) {
-            LOG.error(
-                    "Listener {} failed to reload the certificate: {}; the previous certificate stays active",
-                    listener,
-                    e.getMessage());
+            certificateFailure = "Listener " + listener + " failed to reload the certificate: " + e.getMessage()
+                    + "; the previous certificate stays active";
+            LOG.error("{}", certificateFailure);
+            refreshRevocations();
         }
     }
 

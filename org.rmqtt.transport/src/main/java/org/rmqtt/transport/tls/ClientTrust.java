@@ -1,17 +1,24 @@
 package org.rmqtt.transport.tls;
 
 import java.math.BigInteger;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertPathBuilder;
+import java.security.cert.CertStore;
 import java.security.cert.CertificateException;
-import java.security.cert.X509CRL;
-import java.security.cert.X509CRLEntry;
+import java.security.cert.CollectionCertStoreParameters;
+import java.security.cert.PKIXBuilderParameters;
+import java.security.cert.PKIXCertPathBuilderResult;
+import java.security.cert.TrustAnchor;
+import java.security.cert.X509CertSelector;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import javax.security.auth.x500.X500Principal;
 
 /**
@@ -19,10 +26,11 @@ import javax.security.auth.x500.X500Principal;
  * manager, however old its certificate is. Immutable.
  */
 public final class ClientTrust {
-    /** For a listener that asks for no certificates. */
-    static final ClientTrust NONE = new ClientTrust(List.of(), List.of());
+    private final Set<TrustAnchor> anchors;
 
-    private final List<X509Certificate> authorities;
+    /** PKIX does not look beyond a trust anchor, but a trusted intermediate CA can be revoked too. */
+    private final Map<X509Certificate, List<Serial>> anchorPaths = new HashMap<>();
+
     private final Set<Serial> revoked;
 
     /** Identifies a certificate. */
@@ -32,17 +40,37 @@ public final class ClientTrust {
         }
     }
 
-    ClientTrust(List<X509Certificate> authorities, List<X509CRL> lists) {
-        this.authorities = authorities;
-        this.revoked = lists.stream()
-                .flatMap(list ->
-                        Objects.<Set<? extends X509CRLEntry>>requireNonNullElse(list.getRevokedCertificates(), Set.of())
-                                .stream()
-                                .map(entry -> new Serial(
-                                        Objects.requireNonNullElse(
-                                                entry.getCertificateIssuer(), list.getIssuerX500Principal()),
-                                        entry.getSerialNumber())))
-                .collect(Collectors.toUnmodifiableSet());
+    /** Without authorities, for a listener that asks for no certificates. */
+    ClientTrust(List<X509Certificate> authorities, Set<Serial> revoked) {
+        this.anchors =
+                authorities.stream().map(each -> new TrustAnchor(each, null)).collect(Collectors.toUnmodifiableSet());
+        this.revoked = revoked;
+        authorities.forEach(each -> anchorPaths.put(each, withSigners(each, authorities)));
+    }
+
+    /** An authority, and the authorities whose keys have signed it, directly or indirectly. */
+    private static List<Serial> withSigners(X509Certificate authority, List<X509Certificate> authorities) {
+        List<X509Certificate> found = new ArrayList<>(List.of(authority));
+        for (int i = 0; i < found.size(); i++) {
+            for (X509Certificate candidate : authorities) {
+                if (!found.contains(candidate) && hasSigned(candidate, found.get(i))) {
+                    found.add(candidate);
+                }
+            }
+        }
+        return found.stream().map(Serial::of).toList();
+    }
+
+    private static boolean hasSigned(X509Certificate authority, X509Certificate certificate) {
+        if (!certificate.getIssuerX500Principal().equals(authority.getSubjectX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     /**
@@ -52,24 +80,17 @@ public final class ClientTrust {
      * @throws CertificateException with the reason to refuse it
      */
     public List<Serial> check(List<X509Certificate> shown, Instant now) throws CertificateException {
-        if (shown.isEmpty()) {
-            if (authorities.isEmpty()) {
-                return List.of();
-            }
+        if (anchors.isEmpty()) {
+            return List.of();
+        } else if (shown.isEmpty()) {
             throw new CertificateException("the TLS session has no client certificate");
         }
+        // PKIX ignores the dates of a client certificate that is itself a trust anchor
+        requireUnexpired(shown.get(0), now);
+        PKIXCertPathBuilderResult built = validate(shown, now);
         List<Serial> path = new ArrayList<>();
-        for (X509Certificate next = shown.get(0);
-                next != null && !path.contains(Serial.of(next));
-                next = issuerOf(next, shown)) {
-            path.add(Serial.of(next));
-            // as in PKIX, the dates of a trust anchor do not count
-            if ((path.size() == 1 || !authorities.contains(next))
-                    && now.isAfter(next.getNotAfter().toInstant())) {
-                throw new CertificateException("the client certificate expired at "
-                        + next.getNotAfter().toInstant());
-            }
-        }
+        built.getCertPath().getCertificates().forEach(each -> path.add(Serial.of((X509Certificate) each)));
+        path.addAll(anchorPaths.get(built.getTrustAnchor().getTrustedCert()));
         if (isRevoked(path)) {
             throw new CertificateException("the client certificate is revoked (serial "
                     + path.get(0).number().toString(16) + ")");
@@ -77,12 +98,30 @@ public final class ClientTrust {
         return List.copyOf(path);
     }
 
-    /** A configured authority is preferred, and ends what the client's chain has to say. */
-    private X509Certificate issuerOf(X509Certificate certificate, List<X509Certificate> shown) {
-        return Stream.concat(authorities.stream(), authorities.contains(certificate) ? Stream.empty() : shown.stream())
-                .filter(each -> each.getSubjectX500Principal().equals(certificate.getIssuerX500Principal()))
-                .findFirst()
-                .orElse(null);
+    private PKIXCertPathBuilderResult validate(List<X509Certificate> shown, Instant now) throws CertificateException {
+        try {
+            X509CertSelector target = new X509CertSelector();
+            target.setCertificate(shown.get(0));
+            PKIXBuilderParameters parameters = new PKIXBuilderParameters(anchors, target);
+            parameters.addCertStore(CertStore.getInstance("Collection", new CollectionCertStoreParameters(shown)));
+            parameters.setDate(Date.from(now));
+            // the JDK's check needs a current CRL of every CA, and may download one
+            parameters.setRevocationEnabled(false);
+            return (PKIXCertPathBuilderResult)
+                    CertPathBuilder.getInstance("PKIX").build(parameters);
+        } catch (GeneralSecurityException e) {
+            for (X509Certificate each : shown) {
+                requireUnexpired(each, now);
+            }
+            throw new CertificateException("the client certificate is not issued by a trusted CA", e);
+        }
+    }
+
+    private static void requireUnexpired(X509Certificate certificate, Instant now) throws CertificateException {
+        Instant end = certificate.getNotAfter().toInstant();
+        if (now.isAfter(end)) {
+            throw new CertificateException("the client certificate expired at " + end);
+        }
     }
 
     /** Whether any of these certificates is revoked. */

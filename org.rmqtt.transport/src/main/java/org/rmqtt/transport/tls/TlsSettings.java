@@ -1,9 +1,7 @@
 package org.rmqtt.transport.tls;
 
 import java.nio.file.Path;
-import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
-import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.TlsAlgorithms;
@@ -37,20 +35,6 @@ public record TlsSettings(
             return List.of();
         }
         return clientAuthorities == null ? own.chain() : KeyMaterial.authorities(clientAuthorities);
-    }
-
-    /** Reads what decides about the certificates of clients after their handshakes; blocks. */
-    ClientTrust clientTrust(KeyMaterial own) {
-        if (!requireClient) {
-            return ClientTrust.NONE;
-        }
-        List<X509Certificate> authorities = trusted(own);
-        List<X509CRL> lists =
-                new ArrayList<>(clientAuthorities == null ? List.of() : KeyMaterial.revocationLists(clientAuthorities));
-        if (revocations != null) {
-            lists.addAll(revocations.read(authorities));
-        }
-        return new ClientTrust(authorities, lists);
     }
 
     /** Without the password. */

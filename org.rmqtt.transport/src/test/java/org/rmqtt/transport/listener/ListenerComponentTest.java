@@ -9,7 +9,6 @@ import java.util.HashMap;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.osgi.service.condition.Condition;
 import org.rmqtt.transport.fixture.EchoGate;
 import org.rmqtt.transport.fixture.TestLoops;
 
@@ -24,7 +23,7 @@ class ListenerComponentTest {
     }
 
     private void open(Object... keysAndValues) {
-        component = new ListenerComponent(properties(keysAndValues), loops, new EchoGate(), Condition.INSTANCE);
+        component = new ListenerComponent(properties(keysAndValues), loops, new EchoGate(), null);
     }
 
     private static Map<String, Object> properties(Object... keysAndValues) {

@@ -14,7 +14,7 @@ final class Listening implements AutoCloseable {
 
     Listening(TestLoops loops, Object... keysAndValues) {
         this.loops = loops;
-        this.listener = new Listener(settings(keysAndValues), loops, gate, Duration.ofMillis(20));
+        this.listener = new Listener(settings(keysAndValues), loops, gate, Duration.ofMillis(20), null);
         try {
             listener.open();
         } catch (IllegalStateException e) {

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.transport.fixture.TestAuthority;
 import org.rmqtt.transport.fixture.TestCertificates;
 import org.rmqtt.transport.fixture.TestClient;
 
@@ -100,6 +101,21 @@ class RevocationTest {
             connect(server, certificates.sockets(honest)).close();
             server.listener.close();
             other.expect(hex("E0 02 8B 00"));
+        }
+    }
+
+    @Test
+    void aDeviceOfAnIntermediateCaResumesItsSessionUntilThatCaIsRevoked() throws Exception {
+        X509Bundle issuing =
+                certificates.client(builder -> builder.subject("CN=issuing").setIsCertificateAuthority(true));
+        SocketFactory withTicket = certificates.sockets(
+                new TestAuthority(issuing).intermediate("below").device());
+        try (Listening server = listening(certificates.revocationUrl().toString())) {
+            connect(server, withTicket).close();
+            try (TestClient resumed = connect(server, withTicket)) {
+                certificates.revoke(issuing);
+                resumed.expect(hex("E0 02 87 00"));
+            }
         }
     }
 

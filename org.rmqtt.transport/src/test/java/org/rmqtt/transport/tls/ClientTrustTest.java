@@ -8,13 +8,14 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.transport.fixture.TestCertificates;
 
 class ClientTrustTest {
     private final X509Bundle client = new TestCertificates("authority").client("CN=device");
     private final List<X509Certificate> chain = List.of(client.getCertificatePath());
-    private final ClientTrust trust = new ClientTrust(List.of(client.getRootCertificate()), List.of());
+    private final ClientTrust trust = new ClientTrust(List.of(client.getRootCertificate()), Set.of());
 
     @Test
     void aCertificateThatHasExpiredSinceItsFirstHandshakeIsRefused() throws CertificateException {
@@ -27,7 +28,8 @@ class ClientTrustTest {
 
     @Test
     void aSessionWithoutACertificateIsRefusedOnlyWhereOneIsRequired() throws CertificateException {
-        assertThat(ClientTrust.NONE.check(List.of(), Instant.EPOCH)).isEmpty();
+        assertThat(new ClientTrust(List.of(), Set.of()).check(List.of(), Instant.EPOCH))
+                .isEmpty();
         assertThatThrownBy(() -> trust.check(List.of(), Instant.EPOCH)).isInstanceOf(CertificateException.class);
     }
 }
