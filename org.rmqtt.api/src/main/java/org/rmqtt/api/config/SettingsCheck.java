@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * a constructor without arguments.
  *
  * <p>It also runs while its bundle is not installed, and in {@code rmqttd check}, which has no framework. It may therefore use only
- * {@code java.*}, this API and the classes of its own jar, without nested jars. It must be thread-safe, must not block, and must
+ * the JDK, this API and the classes of its own jar and of its nested jars. It must be thread-safe, must not block, and must
  * have no side effects.
  */
 @ConsumerType

@@ -64,6 +64,20 @@ interface BundleJar {
         }
     }
 
+    /** One that is on the {@code Bundle-ClassPath} of another. */
+    record Nested(BundleJar outer, String name) implements BundleJar {
+        @Override
+        public InputStream open() throws IOException {
+            byte[] content = outer.read(name);
+            return new ByteArrayInputStream(content == null ? new byte[0] : content);
+        }
+
+        @Override
+        public byte[] read(String entry) throws IOException {
+            return scan(entry);
+        }
+    }
+
     /** One that is inside the executable jar, and so can only be read from its beginning. */
     record Packed(ClassLoader loader, String resource) implements BundleJar {
         @Override

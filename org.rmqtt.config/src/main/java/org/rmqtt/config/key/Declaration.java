@@ -5,6 +5,7 @@ import java.lang.annotation.AnnotationFormatError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.Attributes;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.KeySchema;
@@ -50,7 +51,8 @@ public final class Declaration {
                             .filter(each -> name != null && each.name().startsWith(name + "-"))
                             .findAny()
                             .map(each -> new LibraryClasses(name, each))
-                            .orElse(null));
+                            .orElse(null),
+                    headers.getValue("Bundle-ClassPath"));
             for (String clause : headers.getValue(MoreKeys.HEADER).split(",")) {
                 all.add(new Declaration(classes, clause, headers.getValue(PluginRegistry.HEADER)));
             }
@@ -98,15 +100,23 @@ public final class Declaration {
         return new IllegalArgumentException("failed to read the keys declared in " + jar.name() + ": " + cause, cause);
     }
 
-    /** Loads from the API, then from one jar, then from what this bundle imports, such as the TOML parser. */
+    /** Loads from the API, then from one jar and its nested jars, then from what this bundle imports, such as the TOML parser. */
     private static final class JarClasses extends ClassLoader {
         private final BundleJar jar;
 
         /** Null if there is none. */
         private final LibraryClasses library;
 
-        JarClasses(BundleJar jar, LibraryClasses library) {
+        private final List<LibraryClasses> nested;
+
+        JarClasses(BundleJar jar, LibraryClasses library, String classPath) {
             super(MoreKeys.class.getClassLoader());
+            this.nested = Stream.ofNullable(classPath)
+                    .flatMap(entries -> Stream.of(entries.split("[,;]")))
+                    .map(String::strip)
+                    .filter(entry -> entry.endsWith(".jar"))
+                    .map(entry -> new LibraryClasses(entry, new BundleJar.Nested(jar, entry)))
+                    .toList();
             this.library = library;
             this.jar = jar;
         }
@@ -118,9 +128,15 @@ public final class Declaration {
             }
             try {
                 byte[] bytes = jar.read(name.replace('.', '/') + ".class");
-                return bytes == null
-                        ? Declaration.class.getClassLoader().loadClass(name)
-                        : defineClass(name, bytes, 0, bytes.length);
+                for (int i = 0; bytes == null && i < nested.size(); i++) {
+                    bytes = nested.get(i).bytes(name);
+                }
+                if (bytes != null) {
+                    return defineClass(name, bytes, 0, bytes.length);
+                }
+                return name.startsWith("javax.")
+                        ? ClassLoader.getPlatformClassLoader().loadClass(name)
+                        : Declaration.class.getClassLoader().loadClass(name);
             } catch (IOException e) {
                 throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
             }

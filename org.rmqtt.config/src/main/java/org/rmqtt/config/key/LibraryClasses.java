@@ -25,7 +25,16 @@ final class LibraryClasses extends ClassLoader {
     }
 
     @Override
-    protected synchronized Class<?> findClass(String name) throws ClassNotFoundException {
+    protected Class<?> findClass(String name) throws ClassNotFoundException {
+        byte[] bytes = bytes(name);
+        if (bytes == null) {
+            throw new ClassNotFoundException(name);
+        }
+        return defineClass(name, bytes, 0, bytes.length);
+    }
+
+    /** The class file, or null if the jar has none of this name. */
+    synchronized byte[] bytes(String name) throws ClassNotFoundException {
         Map<String, byte[]> all = entries.get();
         if (all == null) {
             all = new HashMap<>();
@@ -38,10 +47,6 @@ final class LibraryClasses extends ClassLoader {
             }
             entries = new SoftReference<>(all);
         }
-        byte[] bytes = all.get(name.replace('.', '/') + ".class");
-        if (bytes == null) {
-            throw new ClassNotFoundException(name);
-        }
-        return defineClass(name, bytes, 0, bytes.length);
+        return all.get(name.replace('.', '/') + ".class");
     }
 }
