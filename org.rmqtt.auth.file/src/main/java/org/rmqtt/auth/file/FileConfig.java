@@ -2,10 +2,12 @@ package org.rmqtt.auth.file;
 
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-auth-file.toml}. */
 @ObjectClassDefinition(name = "RMQTT password file", description = "All changes take effect immediately.")
+@MoreKeys(checks = FileCheck.class)
 @interface FileConfig {
     /** The file with the users; a relative name is beside rmqtt.toml. */
     @AttributeDefinition(

@@ -33,16 +33,18 @@ final class KeyFormats {
     private KeyFormats() {}
 
     static List<JsonWebKey> secret(String text, boolean isBase64) {
-        if (text.isEmpty()) {
+        return List.of(new OctetSequenceJsonWebKey(new HmacKey(secretBytes(text, isBase64))));
+    }
+
+    static byte[] secretBytes(String text, boolean isBase64) {
+        if (isBase64 ? text.isBlank() : text.isEmpty()) {
             throw new IllegalArgumentException(
                     "no verification key is configured: set hmac_secret, public_key with encrypt, or jwks");
         }
         try {
-            return List.of(new OctetSequenceJsonWebKey(new HmacKey(
-                    isBase64
-                            ? Base64.getDecoder()
-                                    .decode(text.strip().replace('-', '+').replace('_', '/'))
-                            : text.getBytes(UTF_8))));
+            return isBase64
+                    ? Base64.getDecoder().decode(text.strip().replace('-', '+').replace('_', '/'))
+                    : text.getBytes(UTF_8);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("hmac_secret is not valid Base64", e);
         }
