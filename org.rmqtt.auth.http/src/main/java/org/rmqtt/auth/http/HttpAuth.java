@@ -6,14 +6,16 @@ import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
@@ -26,6 +28,7 @@ import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
@@ -33,6 +36,7 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.security.support.ServerOutage;
 import org.rmqtt.api.security.support.SlowChecks;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
@@ -42,11 +46,11 @@ import org.slf4j.LoggerFactory;
 /** {@code rmqtt-auth-http}. What is under way when it stops or gets other settings is still answered; its threads end by themselves. */
 @Component(
         name = HttpAuth.PID,
-        service = PluginFigures.class,
+        service = {PluginFigures.class, AlarmSource.class},
         immediate = true,
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = HttpConfig.class)
-public final class HttpAuth implements Authenticator, Authorizer, PluginFigures {
+public final class HttpAuth implements Authenticator, Authorizer, PluginFigures, AlarmSource {
     static final String PID = "org.rmqtt.auth.http";
     private static final String NAME = "rmqtt-auth-http";
     private static final Logger LOG = LoggerFactory.getLogger(HttpAuth.class);
@@ -85,10 +89,18 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
             Function<RequestForm, Service> service = form -> new Service(form, http, config, thread, tally);
             setup = new Setup(
                     config,
-                    form("http_auth_req", config.http__auth__req_url(), config.http__auth__req_method(), properties)
+                    RequestForm.of(
+                                    "http_auth_req",
+                                    config.http__auth__req_url(),
+                                    config.http__auth__req_method(),
+                                    properties)
                             .map(service)
                             .orElse(null),
-                    form("http_acl_req", config.http__acl__req_url(), config.http__acl__req_method(), properties)
+                    RequestForm.of(
+                                    "http_acl_req",
+                                    config.http__acl__req_url(),
+                                    config.http__acl__req_method(),
+                                    properties)
                             .map(service)
                             .orElse(null));
             if (setup.logins == null && setup.rights == null) {
@@ -96,13 +108,6 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
             }
             return config.priority();
         });
-    }
-
-    private static Optional<RequestForm> form(String table, String url, String method, Map<String, Object> properties) {
-        if (url.isBlank() && properties.keySet().stream().anyMatch(key -> key.startsWith(table + ".params."))) {
-            throw new IllegalArgumentException(table + ".params requires " + table + ".url");
-        }
-        return url.isBlank() ? Optional.empty() : Optional.of(new RequestForm(table, url, method, properties));
     }
 
     private SSLContext tls(HttpConfig config) {
@@ -168,6 +173,16 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures 
                 now.config.deny__if__error()
                         ? new Verdict.Unavailable(SILENT, disconnect || cannotBeTold)
                         : Verdict.ABSTAIN));
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        String failures = Stream.ofNullable(setup)
+                .flatMap(now -> Stream.of(now.logins, now.rights))
+                .filter(Objects::nonNull)
+                .flatMap(service -> service.outage().stream())
+                .collect(Collectors.joining("; "));
+        return failures.isEmpty() ? List.of() : List.of(ServerOutage.alarm(NAME, failures));
     }
 
     @Override

@@ -8,7 +8,9 @@ import org.rmqtt.api.config.Takes;
 
 /** The keys of {@code rmqtt-auth-http.toml}. */
 @ObjectClassDefinition(name = "RMQTT HTTP authentication", description = "All changes take effect immediately.")
-@MoreKeys(families = @MoreKeys.Key(name = "(http_headers|http_(auth|acl)_req\\.(headers|params))\\..+"))
+@MoreKeys(
+        checks = HttpCheck.class,
+        families = @MoreKeys.Key(name = "(http_headers|http_(auth|acl)_req\\.(headers|params))\\..+"))
 @interface HttpConfig {
     /** Asked about each CONNECT. */
     @AttributeDefinition(

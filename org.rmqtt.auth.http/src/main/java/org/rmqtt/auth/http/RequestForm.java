@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
@@ -70,6 +71,14 @@ final class RequestForm {
                         "the header " + name + " contains characters that are invalid in HTTP", e);
             }
         });
+    }
+
+    /** The request of a table; empty if it has no URL. */
+    static Optional<RequestForm> of(String table, String url, String method, Map<String, Object> properties) {
+        if (url.isBlank() && properties.keySet().stream().anyMatch(key -> key.startsWith(table + ".params."))) {
+            throw new IllegalArgumentException(table + ".params requires " + table + ".url");
+        }
+        return url.isBlank() ? Optional.empty() : Optional.of(new RequestForm(table, url, method, properties));
     }
 
     private static void below(String prefix, Map<String, Object> properties, BiConsumer<String, String> taker) {

@@ -9,6 +9,7 @@ import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,6 +56,9 @@ final class Service {
     private final Set<Question> waiting = new LinkedHashSet<>();
     private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
     private int underWay;
+
+    /** Why the last request did not reach the service; null if it did. */
+    private volatile String outage;
 
     private final class Question {
         private final Supplier<HttpRequest> request;
@@ -119,6 +123,11 @@ final class Service {
                 });
     }
 
+    /** What is wrong with the service, until it answers a request again. */
+    Optional<String> outage() {
+        return Optional.ofNullable(outage).map(why -> form + ": " + why);
+    }
+
     private void report(Throwable failure) {
         tally.errors().increment();
         long now = System.nanoTime();
@@ -170,7 +179,8 @@ final class Service {
                                 answered(question, response);
                             } else {
                                 breaker.failed(System.nanoTime());
-                                retry(question, describe(failure.getCause()));
+                                outage = describe(failure.getCause());
+                                retry(question, outage);
                             }
                             sendWaiting();
                         },
@@ -191,8 +201,10 @@ final class Service {
         int status = response.statusCode();
         if (AWAY.contains(status)) {
             breaker.failed(System.nanoTime());
+            outage = "HTTP status " + status;
         } else {
             breaker.answered();
+            outage = null;
         }
         if (status >= 500 || status == TOO_MANY_REQUESTS) {
             retry(question, "HTTP status " + status);

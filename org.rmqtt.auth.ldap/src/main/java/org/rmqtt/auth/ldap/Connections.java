@@ -30,15 +30,19 @@ final class Connections implements AutoCloseable {
         T with(LDAPConnection connection) throws LDAPException;
     }
 
-    /** {@code authorities} is null for those of the JDK. Does not connect. */
-    Connections(LdapConfig config, Path authorities) {
-        url = parse(config.url());
-        startsTls = config.starttls();
-        if (startsTls && isSecureUrl()) {
-            throw new IllegalArgumentException("starttls requires an ldap:// URL; ldaps:// already uses TLS");
-        } else if (authorities != null && !isEncrypted()) {
-            throw new IllegalArgumentException("tls.ca requires an ldaps:// URL or starttls = true");
+    /** The server has failed, so that another one may succeed. */
+    static final class Unreachable extends LDAPException {
+        private static final long serialVersionUID = 1;
+
+        Unreachable(LDAPException cause) {
+            super(cause.getResultCode(), cause.getMessage(), cause);
         }
+    }
+
+    /** {@code authorities} is null for those of the JDK. Does not connect. */
+    Connections(String address, LdapConfig config, Path authorities) {
+        url = parse(address);
+        startsTls = config.starttls();
         tls = isEncrypted() ? ClientTls.context(authorities, null) : null;
         int millis = (int) ConfigValues.parseDuration(config.timeout()).toMillis();
         options.setConnectTimeoutMillis(millis);
@@ -50,13 +54,14 @@ final class Connections implements AutoCloseable {
 
     private static LDAPURL parse(String text) {
         try {
-            if (text.matches("(?i)ldaps?://[^/@?]+/?")) {
-                return new LDAPURL(text);
-            }
+            return new LDAPURL(text);
         } catch (LDAPException e) {
             throw new IllegalArgumentException("url is not valid: " + e.getMessage(), e);
         }
-        throw new IllegalArgumentException("url must be ldap://host:port or ldaps://host:port");
+    }
+
+    LDAPURL url() {
+        return url;
     }
 
     private boolean isSecureUrl() {
@@ -79,7 +84,17 @@ final class Connections implements AutoCloseable {
                 }
             }
         }
-        return use(open(), use);
+        LDAPConnection fresh;
+        try {
+            fresh = open();
+        } catch (LDAPException e) {
+            throw new Unreachable(e);
+        }
+        try {
+            return use(fresh, use);
+        } catch (LDAPException e) {
+            throw e.getResultCode().isConnectionUsable() ? e : new Unreachable(e);
+        }
     }
 
     private <T> T use(LDAPConnection connection, Use<T> use) throws LDAPException {

@@ -18,6 +18,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.rmqtt.api.security.AuthDecision;
+import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Grant;
 
 /** Checks a password by a bind, and reads the user's groups and attributes. A user name is only ever a value, never syntax. Immutable. */
@@ -25,19 +27,25 @@ final class Directory {
     private static final String MEMBER_OF = "memberOf";
     private static final int MAX_GROUPS = 1000;
 
+    /** Results of a user's bind that do not tell a wrong password from an unknown user. */
+    private static final Set<ResultCode> UNKNOWN = Set.of(
+            ResultCode.INVALID_CREDENTIALS,
+            ResultCode.INVALID_DN_SYNTAX,
+            ResultCode.INAPPROPRIATE_AUTHENTICATION,
+            ResultCode.NO_SUCH_OBJECT);
+
+    /** Results with which some servers refuse the bind of a locked or disabled account. */
+    private static final Set<ResultCode> LOCKED = Set.of(
+            ResultCode.CONSTRAINT_VIOLATION, ResultCode.UNWILLING_TO_PERFORM, ResultCode.INSUFFICIENT_ACCESS_RIGHTS);
+
     private final LdapConfig config;
     private final DN base;
     private final Filter restriction;
     private final String[] wanted;
 
-    /** An {@link IllegalArgumentException} says what is wrong with the settings. */
+    /** Takes settings that {@link LdapCheck} has accepted. */
     Directory(LdapConfig config) {
         this.config = config;
-        if (config.base__dn().isBlank()) {
-            throw new IllegalArgumentException("base_dn is missing");
-        } else if (config.bind__dn().isBlank() != config.bind__password().isEmpty()) {
-            throw new IllegalArgumentException("bind_dn and bind_password must be set together");
-        }
         try {
             base = new DN(config.base__dn());
             restriction = config.filter().isBlank()
@@ -50,31 +58,42 @@ final class Directory {
                 .toArray(String[]::new);
     }
 
-    /** What the directory grants; null if it has no such user with that password. The password must not be empty. */
-    Grant login(LDAPConnection connection, String username, byte[] password) throws LDAPException {
+    /** The decision about a client. Neither its user name nor the password may be empty. */
+    AuthDecision login(LDAPConnection connection, ClientInfo client, byte[] password) throws LDAPException {
+        String username = client.username();
         if (!config.search()) {
             String dn = new DN(new RDN(config.username__attribute(), username), base).toString();
-            Entry user = binds(connection, dn, password) ? find(connection, dn, SearchScope.BASE, username) : null;
-            return user == null ? null : grant(connection, user);
+            AuthDecision refusal = bind(connection, dn, password, client);
+            if (refusal != null) {
+                return refusal;
+            }
+            Entry user = find(connection, dn, SearchScope.BASE, username);
+            return user == null
+                    ? AuthDecision.stranger(client)
+                    : new AuthDecision.Allow(false, grant(connection, user));
         }
         connection.bind(config.bind__dn(), config.bind__password());
         Entry user = find(connection, base.toString(), SearchScope.SUB, username);
+        if (user == null) {
+            return AuthDecision.stranger(client);
+        }
         // before the user's own bind, which may have fewer rights
-        Grant grant = user == null ? null : grant(connection, user);
-        return user != null && binds(connection, user.getDN(), password) ? grant : null;
+        Grant grant = grant(connection, user);
+        AuthDecision refusal = bind(connection, user.getDN(), password, client);
+        return refusal != null ? refusal : new AuthDecision.Allow(false, grant);
     }
 
-    private static boolean binds(LDAPConnection connection, String dn, byte[] password) throws LDAPException {
+    /** Binds as a user. Returns the refusal, or null if there is none. */
+    private static AuthDecision bind(LDAPConnection connection, String dn, byte[] password, ClientInfo client)
+            throws LDAPException {
         try {
             connection.bind(new SimpleBindRequest(dn, password));
-            return true;
+            return null;
         } catch (LDAPException e) {
-            if (Set.of(
-                            ResultCode.INVALID_CREDENTIALS,
-                            ResultCode.INVALID_DN_SYNTAX,
-                            ResultCode.INAPPROPRIATE_AUTHENTICATION)
-                    .contains(e.getResultCode())) {
-                return false;
+            if (UNKNOWN.contains(e.getResultCode())) {
+                return AuthDecision.stranger(client);
+            } else if (LOCKED.contains(e.getResultCode())) {
+                return AuthDecision.BAD_CREDENTIALS;
             }
             throw e;
         }

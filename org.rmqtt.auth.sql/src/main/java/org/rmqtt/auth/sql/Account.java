@@ -34,15 +34,19 @@ record Account(Map<String, String> row, List<Map<String, String>> rules) {
         return HashKind.of(hash).isOf(hash, password);
     }
 
+    boolean hasHashOf(Account other) {
+        return row.getOrDefault(HASH, "").equals(other.row.getOrDefault(HASH, ""));
+    }
+
     /** An {@link IllegalArgumentException} says which rule is wrong. */
-    AuthDecision.Allow allow(ClientInfo client, boolean disconnect) {
+    AuthDecision.Allow allow(ClientInfo client, boolean disconnect, long endMillis) {
         Map<String, String> attributes = new HashMap<>(row);
         attributes.remove(HASH);
         return new AuthDecision.Allow(
                 TRUE.contains(row.getOrDefault(SUPERUSER, "")),
                 new Grant(
                         attributes,
-                        Grant.NEVER,
+                        endMillis,
                         Grants.rules(rules.stream().map(Account::entry).toList(), client, disconnect)));
     }
 

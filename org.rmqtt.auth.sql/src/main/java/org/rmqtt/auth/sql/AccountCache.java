@@ -6,9 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.security.PasswordDigest;
 
-/** The accounts of recent logins, with the password that was right. The oldest make room. Thread-safe. */
+/**
+ * The accounts of recent logins, with the password that was right. An entry saves computing the hash again, and replaces the database
+ * only while that fails. The oldest make room. Thread-safe.
+ */
 final class AccountCache {
     private static final long MAX_BYTES = 16 << 20;
     private static final int ENTRY_BYTES = 500;
@@ -35,8 +39,25 @@ final class AccountCache {
         return System.nanoTime() - entry.sinceNanos() < ttlNanos;
     }
 
-    synchronized void put(List<String> parameters, PasswordDigest password, Account account) {
+    /** Removes the entry unless the database still has the account with the same hash; {@code current} is null if it has none. */
+    synchronized void invalidate(List<String> parameters, Account current) {
+        Entry entry = entries.get(parameters);
+        if (entry != null && (current == null || !current.hasHashOf(entry.account()))) {
+            remove(parameters);
+        }
+    }
+
+    private void remove(List<String> parameters) {
         Optional.ofNullable(entries.remove(parameters)).ifPresent(old -> bytes -= old.bytes());
+    }
+
+    /** When a connection ends that is admitted now without the database, in milliseconds since the epoch. */
+    long endMillis() {
+        return System.currentTimeMillis() + TimeUnit.NANOSECONDS.toMillis(ttlNanos);
+    }
+
+    synchronized void put(List<String> parameters, PasswordDigest password, Account account) {
+        remove(parameters);
         long size = ENTRY_BYTES + account.bytes() + 2L * parameters.toString().length();
         entries.put(parameters, new Entry(account, password, System.nanoTime(), size));
         bytes += size;

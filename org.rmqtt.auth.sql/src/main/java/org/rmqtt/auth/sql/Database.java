@@ -28,12 +28,10 @@ final class Database implements AutoCloseable {
 
     private final Duration timeout;
     private final HikariDataSource pool;
+    private volatile boolean isUnreachable;
 
     /** Does not wait for the server; an {@link IllegalArgumentException} says what is wrong with the settings. */
     Database(SqlConfig config) {
-        if (config.auth__query().isBlank()) {
-            throw new IllegalArgumentException("auth_query is missing");
-        }
         authQuery = Query.parse("auth_query", config.auth__query());
         aclQuery = config.acl__query().isBlank() ? null : Query.parse("acl_query", config.acl__query());
         timeout = ConfigValues.parseDuration(config.timeout());
@@ -65,6 +63,10 @@ final class Database implements AutoCloseable {
             if (url.startsWith("jdbc:postgresql:")) {
                 PGSimpleDataSource source = new PostgresSource();
                 source.setUrl(url);
+                if (!url.contains("prepareThreshold=")) {
+                    // a named statement belongs to a server connection, which a pooler such as PgBouncer shares
+                    source.setPrepareThreshold(0);
+                }
                 return source;
             } else if (url.startsWith("jdbc:mariadb:")) {
                 return new MariaDbDataSource(url);
@@ -108,7 +110,7 @@ final class Database implements AutoCloseable {
 
     /** The account of a client; null if there is none. Blocks. */
     Account find(ClientInfo client) throws SQLException {
-        try (Connection connection = pool.getConnection()) {
+        try (Connection connection = connection()) {
             // the query timeout needs a server that answers
             connection.setNetworkTimeout(Runnable::run, (int) (2 * timeout.toMillis()));
             List<Map<String, String>> rows = authQuery.run(connection, client, timeout);
@@ -120,6 +122,31 @@ final class Database implements AutoCloseable {
                     : new Account(
                             rows.get(0), aclQuery == null ? List.of() : aclQuery.run(connection, client, timeout));
         }
+    }
+
+    /** Blocks, and fails unless the server answers. */
+    void probe() throws SQLException {
+        try (Connection connection = connection()) {
+            if (!connection.isValid((int) timeout.toSeconds())) {
+                throw new SQLException("the database does not respond");
+            }
+        }
+    }
+
+    private Connection connection() throws SQLException {
+        try {
+            Connection connection = pool.getConnection();
+            isUnreachable = false;
+            return connection;
+        } catch (SQLException e) {
+            isUnreachable = true;
+            throw e;
+        }
+    }
+
+    /** Whether the last attempt to get a connection has failed. */
+    boolean isUnreachable() {
+        return isUnreachable;
     }
 
     @Override

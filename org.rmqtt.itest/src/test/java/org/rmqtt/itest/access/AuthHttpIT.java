@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
@@ -43,6 +44,7 @@ class AuthHttpIT {
         broker = BrokerPool.broker()
                 .key("listener.tcp.external.allow_anonymous", "false")
                 .plugin("rmqtt-auth-http", "")
+                .plugin("rmqtt-http-api", "")
                 .borrow();
     }
 
@@ -194,6 +196,7 @@ class AuthHttpIT {
         assertThat(List.of(code(broker, "stalled", ""), code(broker, "ada", "right")))
                 .containsOnly(UNAVAILABLE);
         assertThat(server.count("ada")).isZero();
+        new Api(broker).await("/alarms", answer -> answer.text().contains("/mqtt/auth: timeout"));
     }
 
     @Test

@@ -105,12 +105,14 @@ class AuthLdapIT {
                         .start()) {
             assertThat(code(broker, "ada", "right")).as("without settings").isEqualTo(UNAVAILABLE);
             for (String way : List.of(
-                    "url = '" + plain + "'\nsearch = false",
+                    "url = ['ldap://127.0.0.1:" + BrokerProcess.freePort() + "', '" + plain + "']\nsearch = false",
                     SEARCH + trusted + "url = '" + secure + "'",
                     SEARCH + trusted + "url = '" + plain + "'\nstarttls = true")) {
                 broker.secure(PLUGIN, COMMON + way);
                 admitsOnlyAda(broker);
             }
+            broker.plugin(PLUGIN, "url = '" + plain + "'\nbase_dn = 'dc=plant'\nfilter = '(&(cn=Ada)'");
+            broker.awaitLine(line -> line.contains(PLUGIN + ".toml:3: filter is not valid"));
             try (Peer ada = connect(broker, "a", "ada", "right")) {
                 server.stop();
                 assertThat(code(broker, "ada", "right")).isEqualTo(UNAVAILABLE);

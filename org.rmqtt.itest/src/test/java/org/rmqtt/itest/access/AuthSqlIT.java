@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
@@ -31,7 +32,8 @@ class AuthSqlIT {
     private static final String SCHEMA =
             """
         CREATE TABLE users (username varchar(50), password_hash varchar(200), is_superuser boolean, tenant varchar(50));
-        INSERT INTO users VALUES ('ada', '%1$s', false, 'acme'), ('root', '%1$s', true, null), ('plain', 'right', false, null);
+        INSERT INTO users VALUES ('ada', '%1$s', false, 'acme'), ('root', '%1$s', true, null), ('plain', 'right', false, null),
+            ('deleted', '%1$s', false, null), ('changed', '%1$s', false, null);
         CREATE TABLE acl (username varchar(50), position int, permission varchar(5), action varchar(9), topic varchar(99));
         INSERT INTO acl VALUES ('ada', 2, 'allow', 'all', 'own/${clientid}/#'), ('ada', 1, 'deny', 'publish', 'own/+/locked');
         """;
@@ -45,6 +47,10 @@ class AuthSqlIT {
     private final int port = BrokerProcess.freePort();
 
     AuthSqlIT() throws IOException {}
+
+    private interface Administrator {
+        void execute(String sql) throws Exception;
+    }
 
     private Path schema() throws Exception {
         String hash =
@@ -89,7 +95,10 @@ class AuthSqlIT {
             until("it accepts queries", () -> Tools.run(data, "sh", "-c", "psql -c 'select 42' " + url + " || true")
                     .contains("(1 row)"));
             Tools.run(data, "psql", "-v", "ON_ERROR_STOP=1", "-f", schema().toString(), url);
-            authenticates(server, "jdbc:postgresql://127.0.0.1:" + port + "/postgres");
+            authenticates(
+                    server,
+                    "jdbc:postgresql://127.0.0.1:" + port + "/postgres",
+                    sql -> Tools.run(data, "psql", "-c", sql, url));
         }
     }
 
@@ -115,11 +124,23 @@ class AuthSqlIT {
                     "-e",
                     "CREATE DATABASE mqtt; USE mqtt; CREATE USER rmqtt@'127.0.0.1' IDENTIFIED BY 'db-secret'; GRANT SELECT ON mqtt.* TO rmqtt@'127.0.0.1';"
                             + Files.readString(schema()));
-            authenticates(server, "jdbc:mariadb://127.0.0.1:" + port + "/mqtt");
+            authenticates(
+                    server,
+                    "jdbc:mariadb://127.0.0.1:" + port + "/mqtt",
+                    sql -> Tools.run(
+                            data, "mariadb", "--no-defaults", "--socket=" + data.resolve("socket"), "-e", sql, "mqtt"));
         }
     }
 
-    private void authenticates(ServerProcess server, String url) throws Exception {
+    private static String rulesOfTheManual() throws IOException {
+        return Files.readAllLines(BrokerProcess.root().resolve("docs/directories.md")).stream()
+                .takeWhile(line -> !line.equals("## LDAP"))
+                .filter(line -> line.startsWith("rules = "))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void authenticates(ServerProcess server, String url, Administrator database) throws Exception {
         String settings =
                 """
         url = "%s"
@@ -134,7 +155,9 @@ class AuthSqlIT {
                         .formatted(url);
         try (BrokerProcess broker = ServerProcess.brokerWith(directory, "sql", settings)
                 .plugin("rmqtt-acl", "rules = [['allow', 'all', 'pubsub', ['${attr.tenant}/#']]]")
+                .plugin("rmqtt-http-api", "")
                 .start()) {
+            Api api = new Api(broker);
             until("the pool has a connection", () -> code(broker, "ada", "wrong") == BAD_CREDENTIALS);
             for (String name : List.of("eve", "ADA", "ada ", "' OR '1'='1", "ada\\", "plain")) {
                 assertThat(code(broker, name, "right")).as(name).isIn(BAD_CREDENTIALS, NOT_AUTHORIZED);
@@ -146,19 +169,38 @@ class AuthSqlIT {
                 assertThat(ada.publish("own/a/locked", 1, "")).isEqualTo(NOT_AUTHORIZED);
                 assertThat(root.publish("anything", 1, "")).isEqualTo(NOBODY_SUBSCRIBES);
 
+                assertThat(List.of(code(broker, "deleted", "right"), code(broker, "changed", "right")))
+                        .containsOnly(0);
+                database.execute(
+                        "DELETE FROM users WHERE username = 'deleted'; UPDATE users SET password_hash = '' WHERE username = 'changed'");
+                assertThat(List.of(code(broker, "deleted", "right"), code(broker, "changed", "right")))
+                        .as("the cache does not replace a database that works")
+                        .containsExactly(NOT_AUTHORIZED, BAD_CREDENTIALS);
+
                 server.stop();
                 assertThat(code(broker, "ada", "right")).as("from the cache").isZero();
+                assertThat(code(broker, "deleted", "right")).isEqualTo(UNAVAILABLE);
                 assertThat(code(broker, "ada", "wrong")).isEqualTo(UNAVAILABLE);
                 broker.secure(PLUGIN, settings + "pool_size = 2");
                 assertThat(code(broker, "ada", "right")).isEqualTo(UNAVAILABLE);
                 assertThat(ada.publish("own/a/y", 1, "")).isEqualTo(NOBODY_SUBSCRIBES);
 
+                api.await("/alarms", answer -> answer.text().contains("Requests of rmqtt-auth-sql to its server fail"));
+
                 server.start();
                 until("clients are accepted again", () -> code(broker, "ada", "right") == 0);
             }
-            broker.plugin(PLUGIN, settings.replace("acl_query", "acl_querry"));
-            broker.awaitLine(line -> line.contains("the previous settings remain in effect")
-                    && line.contains("acl_querry is not a known key"));
+            for (String invalid : List.of("{'acl_querry': 'SELECT 1'}", "{'url': 'jdbc:oracle:thin'}")) {
+                assertThat(api.call("PUT", "/plugins/all/" + PLUGIN + "/config", Logins.json(invalid))
+                                .status())
+                        .as(invalid)
+                        .isEqualTo(400);
+            }
+            broker.secure("rmqtt-acl", rulesOfTheManual());
+            try (Peer ada = connect(broker, "a", "ada", "right")) {
+                assertThat(ada.subscribe(Props.none(), 0, "own/a/x", "unlisted"))
+                        .containsExactly(0, NOT_AUTHORIZED);
+            }
             assertThat(broker.output()).doesNotContain("db-secret");
         }
     }

@@ -162,6 +162,30 @@ class KeysIT {
         assertThat(PLUGINS.of(plugin).key(key).acts()).isFalse();
     }
 
+    /** The Redis storage has the keys of rmqtt-session-storage, and the template is not shipped. */
+    @Test
+    void everyPlugInDeclaresItsKeys() throws IOException {
+        StringBuilder manifests = new StringBuilder();
+        try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
+            for (Path bnd : modules.map(module -> module.resolve("bnd.bnd"))
+                    .filter(Files::exists)
+                    .toList()) {
+                manifests.append(Files.readString(bnd)).append('\n');
+            }
+        }
+        List<String> declared = KEYS_CLAUSE
+                .matcher(manifests)
+                .results()
+                .map(clause -> clause.group(1))
+                .toList();
+        assertThat(Pattern.compile("(?m)^RMQTT-Plugin: (.*)")
+                        .matcher(manifests)
+                        .results()
+                        .flatMap(header -> Stream.of(header.group(1).strip().split(",\\s*")))
+                        .filter(plugin -> !declared.contains(plugin)))
+                .containsExactlyInAnyOrder("rmqtt-session-storage-redis", "rmqtt-plugin-template");
+    }
+
     @Test
     void aPlugInWithoutAFormBringsItsKeysToo() {
         assertThat(PLUGINS.of("rmqtt-auto-subscription").key("subscribes.3.qos").type())
@@ -240,8 +264,6 @@ class KeysIT {
 
     private static ConfigurationReference reference(String template) throws IOException, ClassNotFoundException {
         Map<String, Class<?>> all = new TreeMap<>(INTERFACES);
-        all.put("org.rmqtt.auth.sql", Class.forName("org.rmqtt.auth.sql.SqlConfig"));
-        all.put("org.rmqtt.auth.ldap", Class.forName("org.rmqtt.auth.ldap.LdapConfig"));
         try (Stream<Path> modules = Files.list(BrokerProcess.root())) {
             for (Path bnd : modules.map(module -> module.resolve("bnd.bnd"))
                     .filter(Files::exists)

@@ -1,13 +1,18 @@
 package org.rmqtt.api.security.support;
 
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs when the server of an authenticator fails and when it answers again, instead of a line for each client. Thread-safe. */
-public final class ServerOutage {
+/** Raises an alarm while the server of an authenticator fails, and logs that instead of a line for each client. Thread-safe. */
+public final class ServerOutage implements AlarmSource {
+    /** How often a plug-in should probe its server, so that the alarm does not depend on logins. */
+    public static final int PROBE_SECONDS = 10;
+
     private static final Logger LOG = LoggerFactory.getLogger(ServerOutage.class);
     private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -15,6 +20,8 @@ public final class ServerOutage {
     private final LongAdder failures = new LongAdder();
     private long loggedNanos = System.nanoTime() - REPEAT_NANOS;
     private boolean isLogged;
+    private boolean hasFailedSinceProbe;
+    private volatile List<Condition> conditions = List.of();
 
     /** For the plug-in of this name. */
     public ServerOutage(String plugin) {
@@ -24,6 +31,8 @@ public final class ServerOutage {
     /** A request has failed; returns what its client is told. {@code why} must not contain a secret. */
     public synchronized AuthDecision failed(String why) {
         failures.increment();
+        hasFailedSinceProbe = true;
+        probeFailed(why);
         if (System.nanoTime() - loggedNanos >= REPEAT_NANOS) {
             loggedNanos = System.nanoTime();
             isLogged = true;
@@ -34,10 +43,34 @@ public final class ServerOutage {
 
     /** A request has succeeded. */
     public synchronized void answered() {
+        conditions = List.of();
         if (isLogged) {
             isLogged = false;
             LOG.info("{}: its server is responding again", plugin);
         }
+    }
+
+    /** A probe has not reached the server. {@code why} must not contain a secret. */
+    public void probeFailed(String why) {
+        conditions = List.of(alarm(plugin, why));
+    }
+
+    /** A probe has reached the server. That ends the alarm unless requests still fail, as they do with a wrong query. */
+    public synchronized void probeSucceeded() {
+        if (!hasFailedSinceProbe) {
+            answered();
+        }
+        hasFailedSinceProbe = false;
+    }
+
+    /** The alarm for a plug-in whose server fails. */
+    public static Condition alarm(String plugin, String why) {
+        return new Condition("authentication", plugin, "Requests of " + plugin + " to its server fail: " + why);
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        return conditions;
     }
 
     /** How many requests have failed. */

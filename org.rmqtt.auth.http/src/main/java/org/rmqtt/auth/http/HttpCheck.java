@@ -1,0 +1,29 @@
+package org.rmqtt.auth.http;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
+
+/** Checks that both requests of {@code rmqtt-auth-http} can be built. */
+final class HttpCheck implements SettingsCheck {
+    @Override
+    public List<Finding> check(Table settings) {
+        List<Finding> found = new ArrayList<>();
+        for (String table : List.of("http_auth_req", "http_acl_req")) {
+            Map<String, Object> properties = new HashMap<>();
+            for (String prefix : List.of("http_headers", table)) {
+                settings.below(prefix).forEach((key, value) -> properties.put(prefix + "." + key, value));
+            }
+            try {
+                RequestForm.of(table, settings.text(table + ".url"), settings.text(table + ".method"), properties);
+            } catch (IllegalArgumentException e) {
+                found.add(Finding.invalid(table + ".url", String.valueOf(e.getMessage())));
+            }
+        }
+        return found;
+    }
+}
