@@ -1,6 +1,7 @@
 package org.rmqtt.api.access;
 
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
@@ -15,7 +16,8 @@ import org.rmqtt.api.security.Verdict;
 public interface AccessControl {
     /**
      * The service property, true, of an authenticator, authoriser or gatekeeper that nobody may get past while its bundle is updated.
-     * When it goes, questions for it wait for its successor: ten seconds at most, or until it is {@linkplain #dismiss dismissed}.
+     * When it is unregistered, requests wait for its successor for ten seconds, and are refused after that, until its bundle is
+     * {@linkplain #dismiss dismissed}. The services of a bundle with the header {@code RMQTT-Plugin} do not need the property.
      */
     String GUARDS = "rmqtt.guards";
 
@@ -44,4 +46,9 @@ public interface AccessControl {
 
     /** A bundle of this symbolic name has been stopped on purpose: nothing waits for it. */
     void dismiss(String bundle);
+
+    /** The symbolic names of the bundles whose security services are gone, and for which requests wait or are refused. */
+    default Set<String> awaitedBundles() {
+        return Set.of();
+    }
 }

@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.service.component.annotations.Activate;
@@ -49,6 +50,9 @@ public final class AdmissionComponent implements AlarmSource, Readiness {
 
     @Override
     public String trouble() {
-        return outage(false).orElse("");
+        Set<String> awaited = broker.hooks().awaitedBundles();
+        return awaited.isEmpty()
+                ? outage(false).orElse("")
+                : "clients are refused while a security plug-in is not running: " + String.join(", ", awaited);
     }
 }

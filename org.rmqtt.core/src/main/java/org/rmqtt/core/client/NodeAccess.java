@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -168,5 +169,10 @@ public final class NodeAccess implements AccessControl {
     @Override
     public void dismiss(String bundle) {
         hooks.dismiss(bundle);
+    }
+
+    @Override
+    public Set<String> awaitedBundles() {
+        return hooks.awaitedBundles();
     }
 }

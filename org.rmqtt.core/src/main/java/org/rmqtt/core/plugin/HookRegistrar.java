@@ -1,6 +1,6 @@
 package org.rmqtt.core.plugin;
 
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.osgi.framework.Bundle;
@@ -13,6 +13,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.rmqtt.api.access.AccessControl;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.ClientLimiter;
@@ -59,7 +60,7 @@ public final class HookRegistrar {
     }
 
     void removeAuthenticator(ServiceReference<Authenticator> reference) {
-        remove(hooks.authenticators(), reference, StandIn::new);
+        guard(hooks.authenticators(), reference, timedOut -> new StandIn(timedOut, null));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -74,7 +75,7 @@ public final class HookRegistrar {
     }
 
     void removeAuthorizer(ServiceReference<Authorizer> reference, Authorizer service) {
-        remove(hooks.authorizers(), reference, over -> new StandIn(over, service));
+        guard(hooks.authorizers(), reference, timedOut -> new StandIn(timedOut, service));
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -83,23 +84,49 @@ public final class HookRegistrar {
     }
 
     void removeGatekeeper(ServiceReference<Gatekeeper> reference) {
-        remove(hooks.gatekeepers(), reference, StandIn::new);
+        guard(hooks.gatekeepers(), reference, timedOut -> new StandIn(timedOut, null));
     }
 
-    /** Neither an update nor the end of the broker opens a door for a moment. */
-    private <T> void remove(
-            Ranked<T> services, ServiceReference<T> reference, Function<CompletionStage<Void>, T> standIn) {
-        Runnable removal = () -> {
+    /** Replaces a plug-in's security service by a stand-in, which stays until a successor arrives or an operator unloads the plug-in. */
+    private <T> void guard(
+            Ranked<T> services, ServiceReference<T> reference, Function<CompletableFuture<Boolean>, T> standIn) {
+        if (!guards(reference) && !isPlugin(reference.getBundle())) {
             services.remove(reference);
             hooks.accessChanged();
-        };
-        if (!Boolean.TRUE.equals(reference.getProperty(AccessControl.GUARDS))) {
-            removal.run();
             return;
         }
-        services.standIn(reference, standIn);
+        CompletableFuture<Boolean> timedOut = new CompletableFuture<>();
+        services.standIn(reference, dismissed -> {
+            dismissed.thenRun(() -> timedOut.complete(false));
+            return standIn.apply(timedOut);
+        });
+        atTimeout(() -> timedOut.complete(true));
+    }
+
+    /** Keeps a service in effect while its bundle is updated, if it asks for that. */
+    private <T> void linger(Ranked<T> services, ServiceReference<T> reference, T service) {
+        if (guards(reference)) {
+            services.standIn(reference, dismissed -> service);
+            atTimeout(() -> services.remove(reference));
+        } else {
+            services.remove(reference);
+        }
+    }
+
+    private static boolean guards(ServiceReference<?> reference) {
+        return Boolean.TRUE.equals(reference.getProperty(AccessControl.GUARDS));
+    }
+
+    /** A deployed jar counts without the header too, when it stops. The launcher installs the shipped bundles by reference. */
+    private static boolean isPlugin(Bundle bundle) {
+        return bundle == null
+                || bundle.getHeaders("").get(PluginRegistry.HEADER) != null
+                || bundle.getState() == Bundle.STOPPING && !bundle.getLocation().startsWith("reference:");
+    }
+
+    private void atTimeout(Runnable task) {
         if (framework.getState() != Bundle.STOPPING) {
-            SystemEnvironment.INSTANCE.schedule(removal, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
+            SystemEnvironment.INSTANCE.schedule(task, TimeUnit.SECONDS.toMillis(STAND_IN_SECONDS));
         }
     }
 
@@ -176,7 +203,7 @@ public final class HookRegistrar {
     }
 
     void removeDeliveryInterceptor(ServiceReference<DeliveryInterceptor> reference, DeliveryInterceptor service) {
-        remove(hooks.deliveryInterceptors(), reference, over -> service);
+        linger(hooks.deliveryInterceptors(), reference, service);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
@@ -189,7 +216,7 @@ public final class HookRegistrar {
     }
 
     void removeClientLimiter(ServiceReference<ClientLimiter> reference, ClientLimiter service) {
-        remove(hooks.limiters(), reference, over -> service);
+        linger(hooks.limiters(), reference, service);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)

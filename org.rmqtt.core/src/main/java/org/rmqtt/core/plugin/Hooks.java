@@ -2,8 +2,12 @@ package org.rmqtt.core.plugin;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.plugin.Addressing;
@@ -88,6 +92,13 @@ public final class Hooks {
         }
         deliveryInterceptors.dismiss(bundle);
         limiters.dismiss(bundle);
+    }
+
+    /** The bundles whose security services are gone and are stood in for, sorted. */
+    public Set<String> awaitedBundles() {
+        return Stream.of(gatekeepers, authenticators, authorizers, tenantResolvers)
+                .flatMap(services -> services.awaited().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** The publish interceptors. */

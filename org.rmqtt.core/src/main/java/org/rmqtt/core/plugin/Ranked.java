@@ -75,6 +75,14 @@ public final class Ranked<T> {
         publish();
     }
 
+    /** The bundles whose services are stood in for. */
+    synchronized List<String> awaited() {
+        return entries.stream()
+                .filter(entry -> entry.over() != null)
+                .map(entry -> entry.service().name())
+                .toList();
+    }
+
     /** Removes what stands in for the services of a bundle; whether there was any. */
     synchronized boolean dismiss(String name) {
         return removeIf(entry -> entry.over() != null && entry.service().name().equals(name));

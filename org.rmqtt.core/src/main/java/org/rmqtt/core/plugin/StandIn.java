@@ -1,6 +1,7 @@
 package org.rmqtt.core.plugin;
 
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.QoS;
@@ -13,13 +14,17 @@ import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.security.Verdict;
 
 /**
- * Takes the place of a security plug-in that is being updated. It has no opinion, but says so only when its time is over; who has
- * asked sees then that the services have changed, and asks anew.
+ * Takes the place of a security plug-in that is stopped or being updated. Requests wait for its successor. If that comes in time, the
+ * stand-in abstains; the caller then sees that the services have changed, and asks again. After the timeout it refuses every request.
+ *
+ * @param timedOut completes with false when the stand-in is dismissed, and with true at the timeout
  */
-record StandIn(CompletionStage<Void> over, Authorizer predecessor) implements Authenticator, Authorizer, Gatekeeper {
-    StandIn(CompletionStage<Void> over) {
-        this(over, null);
-    }
+record StandIn(CompletableFuture<Boolean> timedOut, Authorizer predecessor)
+        implements Authenticator, Authorizer, Gatekeeper {
+    private static final String REASON = "a security plug-in is stopped or being updated";
+
+    /** MQTT 3 cannot reject a PUBLISH, so the publisher is disconnected and sends it again. */
+    private static final Verdict UNAVAILABLE = new Verdict.Unavailable(REASON, true);
 
     /** Deliveries cannot wait for the successor, so the last rules filter them. */
     @Override
@@ -29,7 +34,7 @@ record StandIn(CompletionStage<Void> over, Authorizer predecessor) implements Au
 
     @Override
     public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
-        return over.thenApply(nothing -> AuthDecision.UNKNOWN);
+        return timedOut.thenApply(isLate -> isLate ? AuthDecision.UNAVAILABLE : AuthDecision.UNKNOWN);
     }
 
     @Override
@@ -39,11 +44,13 @@ record StandIn(CompletionStage<Void> over, Authorizer predecessor) implements Au
 
     @Override
     public Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain) {
-        return Verdict.later(over.thenApply(nothing -> Verdict.ABSTAIN));
+        return timedOut.getNow(false)
+                ? UNAVAILABLE
+                : Verdict.later(timedOut.thenApply(isLate -> isLate ? UNAVAILABLE : Verdict.ABSTAIN));
     }
 
     @Override
     public Optional<AuthDecision.Deny> bars(ClientInfo client) {
-        return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, "a plug-in is being updated"));
+        return Optional.of(new AuthDecision.Deny(ReasonCode.SERVER_UNAVAILABLE, REASON));
     }
 }

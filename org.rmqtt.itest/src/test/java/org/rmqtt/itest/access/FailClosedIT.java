@@ -149,9 +149,11 @@ class FailClosedIT {
             assertThat(publish(broker, "valve/1")).isEqualTo(NOT_AUTHORIZED);
 
             console.post("/bundles/org.rmqtt.acl", Map.of("action", "stop"));
-            awaitAlarm(api, "rmqtt-acl is stopped", true);
+            awaitAlarm(api, "rmqtt-acl is stopped: clients are refused", true);
+            assertThat(api.get("/health/ready").status()).isEqualTo(503);
             broker.command("plugins start rmqtt-acl\nplugins\npublish a/b hush", "shell", "--data-dir", "data");
             awaitAlarm(api, "rmqtt-acl is stopped", false);
+            assertThat(api.get("/health/ready").status()).isEqualTo(200);
 
             JsonArray changes = api.get("/audit").object().getAsJsonArray("items");
             assertThat(changes).hasSize(3);
@@ -188,11 +190,24 @@ class FailClosedIT {
     }
 
     @Test
-    void aListedSecurityPluginWithoutItsJarRefusesClients() throws Exception {
+    void aSecurityPluginWithoutItsJarRefusesClientsUntilItIsUnloaded() throws Exception {
+        Path data = Files.createDirectory(directory.resolve("data"));
+        Files.writeString(data.resolve("security-plugins"), "UNLISTED vendor-guard\n");
         try (BrokerProcess broker = guarded().plugin("rmqtt-auth-sql", "").start()) {
             assertThat(code(broker, null, null)).isEqualTo(UNAVAILABLE);
             assertThat(broker.output())
                     .contains("rmqtt-auth-sql is in plugins.default_startups, but its bundle is missing");
+
+            Api api = new Api(broker);
+            awaitAlarm(api, "vendor-guard is stopped: clients are refused", true);
+            api.call("PUT", "/plugins/1/rmqtt-auth-sql/unload", null);
+            broker.awaitLine(line -> line.contains("vendor-guard ran before the restart"));
+            assertThat(code(broker, null, null)).isEqualTo(UNAVAILABLE);
+            assertThat(api.get("/health/ready").status()).isEqualTo(503);
+
+            api.call("PUT", "/plugins/all/vendor-guard/unload", null);
+            until("clients are accepted", () -> code(broker, null, null) == 0);
+            awaitAlarm(api, "vendor-guard is stopped: its restrictions are not enforced", true);
         }
     }
 
@@ -241,6 +256,7 @@ class FailClosedIT {
             assertThat(code(broker, null, null)).isEqualTo(UNAVAILABLE);
             assertThat(api.get("/health/ready").status()).isEqualTo(503);
             assertThat(api.get("/health/check").text()).contains("example-guard failed to start");
+            assertThat(directory.resolve("data/security-plugins")).content().contains("LISTED example-guard");
 
             api.call("PUT", "/plugins/1/example-guard/unload", null);
             until("clients are accepted", () -> code(broker, null, null) == 0);

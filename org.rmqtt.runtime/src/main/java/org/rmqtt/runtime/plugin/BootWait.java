@@ -21,6 +21,7 @@ final class BootWait {
 
     private static final long LOOK_MILLIS = 20;
     private static final long CONFIG_SECONDS = 60;
+    private static final long DEPLOYED_SECONDS = 5;
 
     private final BundleContext context;
     private final Plugins plugins;
@@ -84,6 +85,20 @@ final class BootWait {
             config.whenApplied(0).toCompletableFuture().get(CONFIG_SECONDS, TimeUnit.SECONDS);
         } catch (ExecutionException | TimeoutException e) {
             LOG.warn("The cluster configuration is not applied yet: {}", e.toString());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** File Install starts deployed jars on its own thread. Clients are refused if a required one is still missing afterwards. */
+    void awaitDeployed(RequiredPlugins required) {
+        long deadline = System.nanoTime() + Math.min(limit.toNanos(), TimeUnit.SECONDS.toNanos(DEPLOYED_SECONDS));
+        try {
+            while (context.getProperty("felix.fileinstall.dir") != null
+                    && !required.missing().isEmpty()
+                    && System.nanoTime() - deadline < 0) {
+                TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+            }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

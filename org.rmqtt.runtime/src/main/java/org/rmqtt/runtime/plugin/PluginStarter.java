@@ -1,5 +1,6 @@
 package org.rmqtt.runtime.plugin;
 
+import java.nio.file.Path;
 import java.util.Hashtable;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -117,6 +118,7 @@ public final class PluginStarter {
 
     private static final long DEPLOYMENTS_MILLIS = 1000;
 
+    private final RequiredPlugins required;
     private final Plugins plugins;
     private final SecurityWatch security;
     private final DeploymentWatch deployments;
@@ -150,10 +152,12 @@ public final class PluginStarter {
             @Reference AccessControl access,
             @Reference ConfigurationAdmin configurations) {
         this.context = context;
-        plugins = new Plugins(context, components, configurations, access::dismiss);
+        required = new RequiredPlugins(
+                Path.of(context.getProperty("rmqtt.data.dir"), "security-plugins"), System::nanoTime);
+        plugins = new Plugins(context, components, configurations, required, access::dismiss);
         registration = context.registerService(PluginRegistry.class, plugins, new Hashtable<>());
         deployments = new DeploymentWatch(plugins, new Deployments(context));
-        security = new SecurityWatch(context, components, access);
+        security = new SecurityWatch(context, components, access, required);
         alarms = context.registerService(AlarmSource.class, security, null);
         context.addBundleListener(arrivals);
         modified(config);
@@ -166,6 +170,7 @@ public final class PluginStarter {
                 () -> {
                     Set<String> late = wait.await();
                     wait.awaitClusterConfig();
+                    wait.awaitDeployed(required);
                     checkSecurity();
                     gate.open(late);
                     later.scheduleWithFixedDelay(
@@ -217,7 +222,6 @@ public final class PluginStarter {
                 later.schedule(() -> startUnlessListening(name), MAX_DEFERRAL_MILLIS, TimeUnit.MILLISECONDS);
             } else if (listed.contains(name)) {
                 start(name);
-                security.listed(name);
                 lookAfter(name);
             } else {
                 // clients need none of them
@@ -226,10 +230,10 @@ public final class PluginStarter {
         }
         for (String name : before) {
             if (!now.contains(name) && (!DefaultPlugins.LATER.contains(name) || plugins.has(name))) {
-                security.unlisted(name);
                 attempt(() -> plugins.stop(name));
             }
         }
+        required.configure(listed, disabled);
     }
 
     /** Whether a listed plug-in is the only reason to install all bundles before the listeners open, and clients do not need it. */

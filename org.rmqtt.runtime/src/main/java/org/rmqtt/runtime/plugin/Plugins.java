@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,6 +51,7 @@ final class Plugins implements PluginRegistry {
     private final ConfigurationAdmin configurations;
     private final CoreParts parts;
     private final PluginSwitches switches;
+    private final RequiredPlugins required;
 
     /** Gets the symbolic name of a bundle that has been stopped on purpose. */
     private final Consumer<String> onStopped;
@@ -71,7 +73,9 @@ final class Plugins implements PluginRegistry {
             BundleContext context,
             ServiceComponentRuntime components,
             ConfigurationAdmin configurations,
+            RequiredPlugins required,
             Consumer<String> onStopped) {
+        this.required = required;
         this.onStopped = onStopped;
         this.context = context;
         this.components = components;
@@ -156,7 +160,13 @@ final class Plugins implements PluginRegistry {
         }
 
         views.addAll(parts.views());
-        Set<String> known = views.stream().map(PluginView::name).collect(Collectors.toSet());
+        Set<String> known = views.stream().map(PluginView::name).collect(Collectors.toCollection(HashSet::new));
+        for (String name : required.missing()) {
+            // shown so that it can be unloaded; a listed one is among those asked for
+            if (!required.isListed(name) && known.add(name)) {
+                views.add(new PluginView(name, "", State.FAILED, "this security plug-in is missing or stopped"));
+            }
+        }
         for (String name : asked()) {
             if (!known.contains(name)) {
                 views.add(new PluginView(name, "", State.UNKNOWN, "no bundle provides this plug-in"));
@@ -184,7 +194,12 @@ final class Plugins implements PluginRegistry {
         return views;
     }
 
-    private static List<String> names(Bundle bundle) {
+    /** The name under which a bundle's security services are tracked. */
+    static String mainName(Bundle bundle) {
+        return names(bundle).stream().findFirst().orElse(String.valueOf(bundle.getSymbolicName()));
+    }
+
+    static List<String> names(Bundle bundle) {
         String header = bundle.getHeaders("").get(HEADER);
         return header == null ? List.of() : List.of(header.split("\\s*,\\s*"));
     }
@@ -366,11 +381,17 @@ final class Plugins implements PluginRegistry {
         }
         unstarted.remove(name);
         try {
+            if (look(name).isEmpty() && required.release(name)) {
+                return;
+            }
             Bundle bundle = find(name);
             stop(name, bundle);
+            required.release(mainName(bundle));
             onStopped.accept(bundle.getSymbolicName());
         } catch (BundleException e) {
             throw new PluginException("plug-in " + name + " failed to stop: " + e.getMessage(), e);
+        } finally {
+            required.persist();
         }
     }
 

@@ -1,5 +1,6 @@
 package org.rmqtt.runtime.plugin;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -8,20 +9,21 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.namespace.PackageNamespace;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
 import org.osgi.service.condition.Condition;
+import org.osgi.util.tracker.ServiceTracker;
+import org.osgi.util.tracker.ServiceTrackerCustomizer;
 import org.rmqtt.api.access.AccessControl;
-import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -34,38 +36,40 @@ import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.tenant.TenantResolver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Refuses clients in the place of a security component that cannot start, and raises an alarm for a security plug-in that was stopped.
- * Thread-safe.
+ * Tracks the security plug-ins for {@link RequiredPlugins}, and raises an alarm for each that is stopped. Refuses clients in the place of
+ * one that cannot start or has not run in this process; the core does that for one that has run. Thread-safe.
  */
 final class SecurityWatch implements AlarmSource, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SecurityWatch.class);
+
     private static final List<Class<?>> ROLES =
             List.of(Authenticator.class, Authorizer.class, Gatekeeper.class, TenantResolver.class);
 
-    private static final long UNLISTED_ALARM_NANOS = TimeUnit.MINUTES.toNanos(10);
+    private static final String NOT_ENFORCED = "its restrictions are not enforced";
 
     private final BundleContext context;
     private final ServiceComponentRuntime components;
     private final AccessControl access;
+    private final RequiredPlugins required;
+    private final ServiceTracker<Object, String> services;
 
     /** The security components of each revision of a running bundle. */
     private final Map<BundleWiring, List<ComponentDescriptionDTO>> known = new HashMap<>();
 
-    /** The security plug-ins that have run, and are meant to. */
-    private final Set<String> expected = ConcurrentHashMap.newKeySet();
+    /** The symbolic name of each security plug-in that has run in this process. */
+    private final Map<String, String> bundles = new ConcurrentHashMap<>();
 
-    private volatile Set<String> running = Set.of();
-
-    /** When the configuration stopped a running one. That is deliberate, so its alarm clears by itself. */
-    private final Map<String, Long> unlistedNanos = new ConcurrentHashMap<>();
-
-    /** Those that are listed and have not run yet, perhaps since their jar is missing. */
-    private final Set<String> awaited = new TreeSet<>();
+    private volatile List<Condition> alarms = List.of();
 
     /** Null while nothing has failed. */
     private SecurityServices refusal;
 
+    private String refusedFor;
+    private boolean hasChecked;
     private boolean isClosed;
 
     private static final class Refuser implements Gatekeeper, Authorizer {
@@ -82,26 +86,44 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
         }
     }
 
-    SecurityWatch(BundleContext context, ServiceComponentRuntime components, AccessControl access) {
+    /** Does not get the services, which would activate their components. */
+    private final class RoleListener implements ServiceTrackerCustomizer<Object, String> {
+        @Override
+        public String addingService(ServiceReference<Object> reference) {
+            Bundle bundle = reference.getBundle();
+            if (bundle == null || Plugins.names(bundle).isEmpty() && !new Deployments(context).has(bundle)) {
+                return null;
+            }
+            String name = Plugins.mainName(bundle);
+            bundles.put(name, bundle.getSymbolicName());
+            required.serviceAdded(name);
+            return name;
+        }
+
+        @Override
+        public void modifiedService(ServiceReference<Object> reference, String name) {}
+
+        @Override
+        public void removedService(ServiceReference<Object> reference, String name) {
+            required.serviceRemoved(name);
+        }
+    }
+
+    SecurityWatch(
+            BundleContext context, ServiceComponentRuntime components, AccessControl access, RequiredPlugins required) {
         this.context = context;
         this.components = components;
         this.access = access;
-    }
-
-    /** The configuration lists a plug-in. */
-    synchronized void listed(String plugin) {
-        unlistedNanos.remove(plugin);
-        if (DefaultPlugins.SECURITY.contains(plugin)) {
-            awaited.add(plugin);
+        this.required = required;
+        String filter = ROLES.stream()
+                .map(role -> "(objectClass=" + role.getName() + ")")
+                .collect(Collectors.joining("", "(|", ")"));
+        try {
+            services = new ServiceTracker<>(context, context.createFilter(filter), new RoleListener());
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalStateException(e);
         }
-    }
-
-    /** The configuration no longer lists a plug-in. */
-    synchronized void unlisted(String plugin) {
-        if (expected.remove(plugin) && running.contains(plugin)) {
-            unlistedNanos.put(plugin, System.nanoTime());
-        }
-        awaited.remove(plugin);
+        services.open();
     }
 
     /** Inspects the components; after plug-ins have started, and at an interval. */
@@ -110,35 +132,77 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
             return;
         }
         Set<BundleWiring> wirings = new HashSet<>();
-        Set<String> active = new HashSet<>();
-        String failure = null;
+        Set<String> starting = new HashSet<>();
+        String failure = required.readError().orElse(null);
         for (Bundle bundle : context.getBundles()) {
             BundleWiring wiring = bundle.getState() == Bundle.ACTIVE ? bundle.adapt(BundleWiring.class) : null;
             if (wiring == null) {
                 continue;
             }
             wirings.add(wiring);
-            String name = Objects.requireNonNullElse(
-                    bundle.getHeaders("").get(PluginRegistry.HEADER), bundle.getSymbolicName());
+            String name = Plugins.mainName(bundle);
             if (DefaultPlugins.SECURITY.contains(name)) {
-                // it refuses clients itself
-                active.add(name);
+                // it registers its services when its configuration arrives, and refuses clients itself if that is
+                // invalid
+                starting.add(name);
                 continue;
             }
             for (ComponentDescriptionDTO component : known.computeIfAbsent(wiring, this::securityComponents)) {
-                active.add(name);
                 failure = failure == null ? failure(name, component) : failure;
             }
         }
         known.keySet().retainAll(wirings);
-        active.stream().filter(name -> !unlistedNanos.containsKey(name)).forEach(expected::add);
-        running = active;
-        awaited.removeAll(active);
-        refuse(
-                failure != null || awaited.isEmpty()
-                        ? failure
-                        : awaited.iterator().next()
-                                + " is in plugins.default_startups, but its bundle is missing or failed to start");
+        starting.removeAll(bundles.keySet());
+        List<String> missing = required.missing().stream()
+                .filter(name -> !starting.contains(name))
+                .toList();
+        for (String name : missing) {
+            failure = failure == null && !bundles.containsKey(name) ? whyMissing(name) : failure;
+        }
+        refuse(failure);
+        raiseAlarms(missing);
+        required.persist();
+        hasChecked = true;
+    }
+
+    private String whyMissing(String plugin) {
+        return required.isListed(plugin)
+                ? plugin + " is in plugins.default_startups, but its bundle is missing or failed to start"
+                : "the security plug-in " + plugin + " ran before the restart, but does not run now; start it,"
+                        + " unload it through the API, or add it to plugins.disabled_default_startups";
+    }
+
+    private void raiseAlarms(List<String> missing) {
+        List<String> released = required.released();
+        // the jar may be gone, so that stopping the plug-in could not dismiss its bundle
+        released.stream().map(bundles::get).filter(Objects::nonNull).forEach(access::dismiss);
+        Set<String> awaited = access.awaitedBundles();
+        List<Condition> found = new ArrayList<>();
+        for (String plugin : missing) {
+            boolean refuses = !bundles.containsKey(plugin) || awaited.contains(bundles.get(plugin));
+            found.add(alarm(plugin, refuses ? "clients are refused until it is started or unloaded" : NOT_ENFORCED));
+        }
+        for (String plugin : released) {
+            // only the stand-in of a tenant resolver outlasts its dismissal
+            if (awaited.contains(bundles.getOrDefault(plugin, ""))) {
+                found.add(alarm(
+                        plugin,
+                        "every CONNECT is refused until it is started. After a restart without it, the clients of"
+                                + " all tenants share one set of topics"));
+                continue;
+            }
+            found.add(alarm(plugin, NOT_ENFORCED));
+            if (!hasChecked) {
+                LOG.warn(
+                        "Security plug-in {} was unloaded or removed from the configuration: {}", plugin, NOT_ENFORCED);
+            }
+            required.expire(plugin);
+        }
+        alarms = List.copyOf(found);
+    }
+
+    private static Condition alarm(String plugin, String consequence) {
+        return new Condition("security", plugin, "Security plug-in " + plugin + " is stopped: " + consequence);
     }
 
     private List<ComponentDescriptionDTO> securityComponents(BundleWiring wiring) {
@@ -172,39 +236,32 @@ final class SecurityWatch implements AlarmSource, AutoCloseable {
     }
 
     private void refuse(String failure) {
-        if (failure != null && refusal == null) {
-            refusal = new SecurityServices(context, "The node", new Refuser());
+        if (failure != null && !failure.equals(refusedFor)) {
+            refusal = refusal == null ? new SecurityServices(context, "The node", new Refuser()) : refusal;
             refusal.configure(() -> {
                 throw new IllegalArgumentException(failure);
             });
-        } else if (failure == null && refusal != null) {
-            refusal.close();
-            refusal = null;
+        } else if (failure == null && (refusal != null || !hasChecked)) {
+            if (refusal != null) {
+                refusal.close();
+                refusal = null;
+            }
+            // at the first check, the refusal of this bundle's previous revision
             access.dismiss(context.getBundle().getSymbolicName());
         }
+        refusedFor = failure;
     }
 
     @Override
     public List<Condition> conditions() {
-        Set<String> active = running;
-        unlistedNanos.values().removeIf(since -> System.nanoTime() - since > UNLISTED_ALARM_NANOS);
-        return Stream.concat(expected.stream(), unlistedNanos.keySet().stream())
-                .distinct()
-                .filter(plugin -> !active.contains(plugin))
-                .sorted()
-                .map(plugin -> new Condition(
-                        "security",
-                        plugin,
-                        "Security plug-in " + plugin + " is stopped: "
-                                + (plugin.equals("rmqtt-tenants")
-                                        ? "if it had tenants, every CONNECT is refused"
-                                        : "its restrictions are not enforced")))
-                .toList();
+        return alarms;
     }
 
     /** Its services go with the bundle, so that nobody gets in while the broker shuts down. */
     @Override
     public synchronized void close() {
         isClosed = true;
+        services.close();
+        required.persist();
     }
 }

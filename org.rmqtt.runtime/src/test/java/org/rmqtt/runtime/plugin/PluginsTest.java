@@ -35,6 +35,7 @@ class PluginsTest {
 
     private Framework framework;
     private BundleContext context;
+    private RequiredPlugins required;
     private Plugins plugins;
 
     @BeforeEach
@@ -47,7 +48,8 @@ class PluginsTest {
                 new Class<?>[] {ServiceComponentRuntime.class},
                 (proxy, method, arguments) ->
                         Collection.class.isAssignableFrom(method.getReturnType()) ? List.of() : null);
-        plugins = new Plugins(context, noComponents, null, stopped -> {});
+        required = new RequiredPlugins(cache.resolve("security-plugins"), System::nanoTime);
+        plugins = new Plugins(context, noComponents, null, required, stopped -> {});
     }
 
     @AfterEach
@@ -111,6 +113,19 @@ class PluginsTest {
         Bundle plugin = installPlugin();
         assertThat(plugins.startAgain()).containsExactly("rmqtt-plugin");
         assertThat(plugin.getState()).isEqualTo(Bundle.ACTIVE);
+    }
+
+    @Test
+    void aSecurityPluginWhoseJarIsMissingIsShownAndCanBeUnloaded() throws PluginException {
+        required.serviceAdded("guard");
+        required.serviceRemoved("guard");
+        assertThat(plugins.plugins()).anyMatch(view -> view.name().equals("guard"));
+
+        plugins.stop("guard");
+
+        assertThat(plugins.plugins()).noneMatch(view -> view.name().equals("guard"));
+        assertThat(new RequiredPlugins(cache.resolve("security-plugins"), System::nanoTime).released())
+                .containsExactly("guard");
     }
 
     @Test
