@@ -32,6 +32,7 @@ public final class Inlet {
 
     private final Site site;
     private final long expirySeconds;
+    private final ReservedTopics reserved;
     private final AtomicReference<Throwable> failure = new AtomicReference<>();
     private final List<Thread> readers = new CopyOnWriteArrayList<>();
     private final Map<String, Mapping> mappings = new ConcurrentHashMap<>();
@@ -42,6 +43,7 @@ public final class Inlet {
 
     Inlet(Site site) {
         this.site = site;
+        this.reserved = ReservedTopics.of(site.settings());
         boolean takesIn = site.settings().declares("expiry_interval");
         this.expirySeconds =
                 takesIn ? site.settings().duration("expiry_interval").toSeconds() : 0;
@@ -114,6 +116,7 @@ public final class Inlet {
                 site.meters().add(Meters.Count.FILTERED, 1);
                 return;
             }
+            reserved.check(topic);
             publish(site.trail().mark(mapping.reshape(message, results)), arrival.delay())
                     .thenRun(() -> {
                         site.meters().add(Meters.Count.RECEIVED, 1);
@@ -143,6 +146,7 @@ public final class Inlet {
 
     /** Publishes an outgoing message in this broker, unless it has had that topic before, and then settles its parcel. */
     public void republish(Parcel parcel, String topic, QoS qos, boolean retain) {
+        reserved.check(parcel.message().topic(), topic);
         Message source = site.trail().mark(parcel.message());
         Origin from = source.origin();
         Message message = new Message(

@@ -153,6 +153,11 @@ final class TenantPolicy {
         return member == null ? new TenantDecision.Member(new Tenant(name), defaultQuota, defaultLimits) : member;
     }
 
+    TenantQuota quotaOf(Tenant tenant) {
+        TenantDecision.Member member = listed.get(tenant.name());
+        return member == null ? defaultQuota : member.quota();
+    }
+
     private static TenantDecision refusal(String why) {
         return new TenantDecision.Refuse(ReasonCode.NOT_AUTHORIZED, why);
     }

@@ -1,6 +1,7 @@
 package org.rmqtt.tenants;
 
 import java.util.Map;
+import java.util.Optional;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -10,7 +11,9 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.support.SecurityServices;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.tenant.TenantQuota;
 import org.rmqtt.api.tenant.TenantResolver;
 
 /** {@code rmqtt-tenants}. */
@@ -54,6 +57,11 @@ public final class Tenants implements TenantResolver {
     public TenantDecision resolve(ClientInfo client, boolean isAuthenticated) {
         TenantPolicy current = policy;
         return current == null ? TenantDecision.UNAVAILABLE : current.resolve(client, isAuthenticated);
+    }
+
+    @Override
+    public Optional<TenantQuota> quotaOf(Tenant tenant) {
+        return Optional.ofNullable(policy).map(current -> current.quotaOf(tenant));
     }
 
     @Override

@@ -2,6 +2,7 @@ package org.rmqtt.api.access;
 
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.osgi.annotation.versioning.ProviderType;
@@ -10,6 +11,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.tenant.TenantDecision;
 
 /** The access control of this node, a service of the core. Thread-safe; nothing blocks. */
 @ProviderType
@@ -21,9 +23,17 @@ public interface AccessControl {
      */
     String GUARDS = "rmqtt.guards";
 
-    /** What would be said to a request of a client, and why. The authorisers are asked as for a real one. */
+    /**
+     * The verdict on a request of a client, with the reason. The topic or filter is checked, rewritten and authorized as for a real
+     * request. For a tenant's client, it may be in the local or the mounted form.
+     */
     CompletionStage<Verdict.Known> explain(
             ClientInfo client, Authorizer.Action action, String topic, QoS qos, boolean retain);
+
+    /** The tenant that a client would get if it connected with this client id and were authenticated. */
+    default CompletionStage<TenantDecision> tenantOf(ClientInfo client) {
+        return CompletableFuture.completedFuture(TenantDecision.NONE);
+    }
 
     /**
      * Closes connections of this node with Administrative action (0x98). Their sessions stay.

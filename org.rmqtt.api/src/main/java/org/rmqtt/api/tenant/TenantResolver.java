@@ -1,5 +1,6 @@
 package org.rmqtt.api.tenant;
 
+import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.rmqtt.api.security.ClientInfo;
 
@@ -23,6 +24,14 @@ public interface TenantResolver {
      *     user name is then unverified, unless it is that of its certificate
      */
     TenantDecision resolve(ClientInfo client, boolean isAuthenticated);
+
+    /**
+     * The quota of a tenant, for messages that reach it without a connected client. If it is empty, the broker uses the quota of the
+     * tenant's sessions on this node, while there are any.
+     */
+    default Optional<TenantQuota> quotaOf(Tenant tenant) {
+        return Optional.empty();
+    }
 
     /** False if it is not configured to assign any tenant: clients are then not refused after it is unregistered. */
     default boolean assignsTenants() {

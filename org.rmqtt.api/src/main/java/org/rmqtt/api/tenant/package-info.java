@@ -3,7 +3,7 @@
  * broker then confines each client to the topics and client ids of its {@link org.rmqtt.api.tenant.Tenant}.
  */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package org.rmqtt.api.tenant;
 
 import org.osgi.annotation.bundle.Export;

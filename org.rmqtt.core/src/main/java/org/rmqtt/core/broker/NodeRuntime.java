@@ -4,7 +4,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -34,6 +33,7 @@ import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.OperatorSubscriptions;
+import org.rmqtt.core.client.TopicPreview;
 import org.rmqtt.core.cluster.GivingUp;
 import org.rmqtt.core.cluster.RouteScan;
 import org.rmqtt.core.cluster.Termination;
@@ -285,12 +285,11 @@ final class NodeRuntime implements BrokerRuntime {
     public CompletionStage<Destination> destination(ClientInfo client, String topic) {
         return CompletableFuture.supplyAsync(
                 () -> {
-                    Tenant tenant = client == null ? null : Tenant.of(client.clientId());
-                    String rewritten =
-                            broker.hooks().topicOf(tenant == null ? client : Tenant.localView(client), topic);
-                    if (tenant != null) {
-                        rewritten = Objects.requireNonNullElse(tenant.mount(rewritten), rewritten);
-                    }
+                    TopicPreview preview = client == null
+                            ? new TopicPreview(broker.hooks().topicOf(null, topic), null)
+                            : TopicPreview.ofPublish(broker.hooks(), client, topic);
+                    Tenant tenant = client == null || preview.refusal() != null ? null : Tenant.of(client.clientId());
+                    String rewritten = tenant == null ? preview.topic() : tenant.mount(preview.topic());
                     String routed = broker.hooks().addressed(empty(rewritten)).topic();
                     return new Destination(rewritten, DirectTopics.is(routed) ? DirectTopics.client(routed) : null);
                 },

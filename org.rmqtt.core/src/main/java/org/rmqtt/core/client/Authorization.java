@@ -17,7 +17,10 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
 
-/** What one client may do: asks its own rules, then the authorisers, and keeps what they say. Confined to the client's loop. */
+/**
+ * What one client may do: checks the reserved topics, its own rules and then the authorizers, and caches their verdicts. Every request of
+ * a client is decided here, as is an operator's question about one. Confined to the client's loop.
+ */
 final class Authorization {
     private final Hooks hooks;
     private final Ranked<Authorizer> authorizers;
@@ -170,10 +173,15 @@ final class Authorization {
         return action == Authorizer.Action.PUBLISH ? publishesFreely : subscribesFreely;
     }
 
+    /** Whether a client without a tenant reaches for a tenant's topics, which no access rule can allow. */
+    private boolean isReserved(String topic) {
+        return tenant == null && Tenant.isMounted(topic) && !client.superuser();
+    }
+
     /** Whether it is known without asking that the client may subscribe to a valid filter. */
     boolean isAllowed(String filter) {
         if (isOpen(Authorizer.Action.SUBSCRIBE)) {
-            return true;
+            return !isReserved(filter);
         }
         if (onOrdinaryFilters == null) {
             onOrdinaryFilters = combined(hooks, client, authorizer -> authorizer.stanceOnOrdinaryFilters(client));
@@ -185,7 +193,7 @@ final class Authorization {
     /** Whether it is known without asking that a message may be published. */
     boolean isAllowed(Message message) {
         if (isOpen(Authorizer.Action.PUBLISH)) {
-            return true;
+            return !isReserved(message.topic());
         }
         Permission known = kept == null
                 ? null
@@ -200,7 +208,7 @@ final class Authorization {
      * @return the answer, or null if it comes later
      */
     Permission decide(Request request, Consumer<Permission> onLater) {
-        if (isOpen(request.action)) {
+        if (isOpen(request.action) && !isReserved(request.topic)) {
             return Permission.UNDISPUTED;
         }
         Permission known = kept == null ? null : kept.get(request.action, request.topic, request.qos, request.retain);
@@ -209,6 +217,9 @@ final class Authorization {
 
     /** As {@link #decide}, but always from those who have a say, with their reason. */
     Permission ask(Request request, Consumer<Permission> onLater) {
+        if (isReserved(request.topic)) {
+            return Permission.RESERVED;
+        }
         return client.superuser() ? Permission.SUPERUSER : new Question(request, onLater).begin();
     }
 

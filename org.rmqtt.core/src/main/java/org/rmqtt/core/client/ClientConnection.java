@@ -180,6 +180,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** Sets the tenant, which never changes, with its current quota. */
     void setMembership(TenantDecision.Member member) {
         membership = member;
+        if (member != null) {
+            context().services().registry().usage(member.tenant()).setQuota(member.quota());
+        }
     }
 
     /** Counts a PUBLISH towards the rate of the tenant. */
@@ -539,6 +542,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         if (limits.publishesPerSecond() > 0 || limits.bytesPerSecond() > 0) {
             throttle = new Throttle(limits, context().env().nanoTime());
         }
+        // again, because the tenant may have had no session before
+        setMembership(membership);
         publishes = new PublishFlow(this);
         subscribes = new SubscribeFlow(this);
         contexts.connections(context.loop()).add(this);

@@ -4,10 +4,8 @@ import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Property;
-import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.wire.WireMessages;
 
 /** What a CONNECT may ask for under the policy of its listener. Pure. */
@@ -41,14 +39,11 @@ final class ConnectCheck {
                     "the will QoS exceeds the maximum of "
                             + policy.limits().maxQos().value());
         }
-        int levels = policy.limits().maxTopicLevels();
-        if (hasDelayedWill() && DelayedTopic.parse(connect.will().topic()) == null) {
-            return new Refusal(ReasonCode.TOPIC_NAME_INVALID, DelayedTopic.FORM);
-        }
-        if (connect.will() != null
-                && levels > 0
-                && Topics.levels(connect.will().topic()) > levels + (hasDelayedWill() ? 2 : 0)) {
-            return new Refusal(ReasonCode.TOPIC_NAME_INVALID, "the will topic has more than " + levels + " levels");
+        String invalid = connect.will() == null
+                ? null
+                : TopicCheck.refusal(policy, connect.will().topic());
+        if (invalid != null) {
+            return new Refusal(ReasonCode.TOPIC_NAME_INVALID, "invalid will topic: " + invalid);
         }
         if (connect.will() != null && WireMessages.encode(connect.will()).getSerializedSize() > maxWillBytes) {
             return new Refusal(
@@ -61,8 +56,7 @@ final class ConnectCheck {
     /** Whether the topic of the will asks for a delay, and the listener understands that. */
     boolean hasDelayedWill() {
         return connect.will() != null
-                && policy.access().delayedPublish()
-                && DelayedTopic.isRequested(connect.will().topic());
+                && TopicCheck.isDelayed(policy, connect.will().topic());
     }
 
     private boolean mayBeAssigned() {

@@ -202,10 +202,6 @@ final class ConnectFlow {
             return;
         }
         client.letIn(info, login, request, tenantsVersion);
-        if (request != null && TenantBoundary.isClosedTo(info, request.topic())) {
-            willAuthorized(TenantBoundary.CLOSED);
-            return;
-        }
         Permission permission =
                 will == null ? Permission.UNDISPUTED : client.authorization().decide(request, this::willAuthorized);
         if (permission != null) {
@@ -261,7 +257,7 @@ final class ConnectFlow {
                 services().hooks().topicOf(Tenant.localView(info), delayed == null ? asked.topic() : delayed.topic());
         will = DelayedTopic.withTopic(asked, topic);
         if (client.membership() != null) {
-            will = TenantBoundary.mount(client.context(), client.membership(), will);
+            will = TenantBoundary.mount(client.membership().tenant(), will);
         }
         if (will != null && delayed != null) {
             will = DelayedTopic.withTopic(will, new DelayedTopic(delayed.seconds(), will.topic()).forWill());

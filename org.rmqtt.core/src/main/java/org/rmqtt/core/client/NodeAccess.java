@@ -28,6 +28,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -116,13 +117,27 @@ public final class NodeAccess implements AccessControl {
         SessionLoop loop = loops.get(0).context().loop();
         CompletableFuture<Permission> answer = new CompletableFuture<>();
         loop.execute(() -> {
-            Permission now = authorization(loop, client)
-                    .ask(new Authorization.Request(action, topic, qos, retain), answer::complete);
+            TopicPreview preview = action == Authorizer.Action.PUBLISH
+                    ? TopicPreview.ofPublish(hooks, client, topic)
+                    : TopicPreview.ofSubscribe(hooks, client, topic);
+            Authorization authorization = authorization(loop, client);
+            // a closed one caches no verdict, whose memory nobody would release
+            authorization.close();
+            Permission now = preview.refusal() != null
+                    ? Permission.of(false, preview.refusal(), false, true)
+                    : authorization.ask(
+                            new Authorization.Request(action, preview.topic(), qos, retain), answer::complete);
             if (now != null) {
                 answer.complete(now);
             }
         });
         return answer.thenApply(Permission::verdict);
+    }
+
+    @Override
+    public CompletionStage<TenantDecision> tenantOf(ClientInfo client) {
+        return CompletableFuture.supplyAsync(
+                () -> hooks.tenantOf(client, true), loops.get(0).context().loop()::execute);
     }
 
     @Override

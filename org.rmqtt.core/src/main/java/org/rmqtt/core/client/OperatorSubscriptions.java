@@ -78,9 +78,7 @@ public final class OperatorSubscriptions {
         Authorization.Request request = new Authorization.Request(
                 Authorizer.Action.SUBSCRIBE, client.authorization().local(filter.filter()), qos, false);
         CompletableFuture<Permission> answer = new CompletableFuture<>();
-        Permission known = TenantBoundary.isClosedTo(client.client(), filter.filter())
-                ? TenantBoundary.CLOSED
-                : client.authorization().decide(request, answer::complete);
+        Permission known = client.authorization().decide(request, answer::complete);
         if (known != null) {
             answer.complete(known);
         }

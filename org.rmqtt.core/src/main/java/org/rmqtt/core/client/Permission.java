@@ -1,6 +1,7 @@
 package org.rmqtt.core.client;
 
 import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.tenant.Tenant;
 
 /**
  * What the authorisers have said to a request.
@@ -11,6 +12,8 @@ import org.rmqtt.api.security.Verdict;
 record Permission(Verdict.Known verdict, boolean isCertain) {
     static final Permission SUPERUSER = of(true, "the client is a superuser", false, true);
     static final Permission UNDISPUTED = of(true, "no rule denies it", false, true);
+    static final Permission RESERVED =
+            of(false, "only a superuser without a tenant may use topics below " + Tenant.ROOT, false, true);
 
     static Permission of(boolean allowed, String reason, boolean disconnect, boolean isCertain) {
         return new Permission(new Verdict.Known(allowed, reason, disconnect, 0), isCertain);

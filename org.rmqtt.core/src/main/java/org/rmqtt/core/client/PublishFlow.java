@@ -18,6 +18,7 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.plugin.Interception;
 import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.DelayedMessages;
@@ -215,31 +216,18 @@ final class PublishFlow {
     }
 
     private void receive(Message message, int packetId) {
-        boolean delayed = policy.access().delayedPublish() && DelayedTopic.isRequested(message.topic());
-        int levels = policy.limits().maxTopicLevels();
-        if (delayed) {
-            receiveDelayed(message, packetId);
-        } else if (levels > 0 && Topics.levels(message.topic()) > levels) {
-            Incoming incoming = new Incoming(message, message.qos(), packetId, NOW);
-            refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, "more than " + levels + " topic levels");
+        String invalid = TopicCheck.refusal(policy, message.topic());
+        if (invalid != null) {
+            refuse(new Incoming(message, message.qos(), packetId, NOW), ReasonCode.TOPIC_NAME_INVALID, invalid);
+        } else if (TopicCheck.isDelayed(policy, message.topic())) {
+            // without the prefix, so that rules see the topic that will be published to
+            DelayedTopic delayed = DelayedTopic.parse(message.topic());
+            intercept(new Incoming(message.withTopic(delayed.topic()), message.qos(), packetId, delayed.seconds()));
         } else if (isUntouched(message.topic()) && authorization.isAllowed(message)) {
             context.counters().add(Counter.PUBLISH_CHECK_ACL);
             accept(message, message.qos(), packetId, NOW);
         } else {
             intercept(new Incoming(message, message.qos(), packetId, NOW));
-        }
-    }
-
-    /** The prefix is taken off before anybody is asked, so that rules see the topic that will be published to. */
-    private void receiveDelayed(Message message, int packetId) {
-        DelayedTopic delayed = DelayedTopic.parse(message.topic());
-        if (delayed == null) {
-            refuse(
-                    new Incoming(message, message.qos(), packetId, NOW),
-                    ReasonCode.TOPIC_NAME_INVALID,
-                    DelayedTopic.FORM);
-        } else {
-            intercept(new Incoming(message.withTopic(delayed.topic()), message.qos(), packetId, delayed.seconds()));
         }
     }
 
@@ -278,7 +266,7 @@ final class PublishFlow {
     private void intercept(Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int from) {
         Incoming current = incoming;
         for (int i = from; i < interceptors.length; i++) {
-            Interception answer = ask(interceptors[i], current.message());
+            Interception answer = checked(current.message(), ask(interceptors[i], current.message()));
             if (answer instanceof Interception.Replace replacement) {
                 current = current.with(replacement.message());
             } else if (answer instanceof Interception.Refuse refusal) {
@@ -301,6 +289,22 @@ final class PublishFlow {
         }
     }
 
+    /** Rules do not apply to the messages of plug-ins, so a rewritten topic must not take one of them into another tenant. */
+    private Interception checked(Message before, Interception answer) {
+        if (!(answer instanceof Interception.Replace replacement)) {
+            return answer;
+        }
+        String topic = replacement.message().topic();
+        if (!Topics.isValidName(topic)) {
+            return Interception.refuse(ReasonCode.TOPIC_NAME_INVALID, "a plug-in has supplied an invalid topic name");
+        }
+        return connection.info().isInner()
+                        && Tenant.isMounted(topic)
+                        && !Objects.equals(Tenant.of(topic), Tenant.of(before.topic()))
+                ? Interception.refuse(ReasonCode.NOT_AUTHORIZED, "the topic was rewritten into another tenant")
+                : answer;
+    }
+
     private void waitFor(
             Interception.Later later, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
         client.hold(Hold.ANSWER);
@@ -312,8 +316,9 @@ final class PublishFlow {
     }
 
     private void settle(
-            Interception answer, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
+            Interception given, Incoming incoming, Ranked.Named<PublishInterceptor>[] interceptors, int asked) {
         client.release(Hold.ANSWER);
+        Interception answer = checked(incoming.message(), given);
         if (answer instanceof Interception.Refuse refusal) {
             refuse(incoming, refusal);
         } else if (answer instanceof Interception.Replace replacement) {
@@ -406,20 +411,15 @@ final class PublishFlow {
     private Message toRoute(Message allowed, QoS qos, int packetId, long delaySeconds) {
         Hooks hooks = context.services().hooks();
         TenantDecision.Member member = client.membership();
-        if (member == null && !TenantBoundary.isClosedTo(client.client(), allowed.topic())) {
-            return hooks.addressed(allowed);
+        Message mounted = member == null ? allowed : member.tenant().mount(allowed);
+        if (mounted == null) {
+            refuse(
+                    new Incoming(allowed, qos, packetId, delaySeconds),
+                    ReasonCode.TOPIC_NAME_INVALID,
+                    TenantBoundary.TOO_LONG);
+            return null;
         }
-        Message mounted = member == null ? null : member.tenant().mount(allowed);
-        if (mounted != null) {
-            return TenantBoundary.withinQuota(context, member, hooks.addressed(mounted));
-        }
-        Incoming incoming = new Incoming(allowed, qos, packetId, delaySeconds);
-        if (member == null) {
-            authorized(request(allowed), TenantBoundary.CLOSED, incoming);
-        } else {
-            refuse(incoming, ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG);
-        }
-        return null;
+        return hooks.addressed(mounted);
     }
 
     /** Goes on when there is room; that there is little memory is no reason any more after so many times. */

@@ -173,19 +173,12 @@ final class SubscribeFlow {
                 .collect(Collectors.joining("", parts[0], ""));
     }
 
-    /** Without {@code limit_subscription} the prefixes of limited filters have no meaning, as in RMQTT. */
     private Optional<TopicFilter> parse(String text) {
-        if (!policy.access().limitSubscription() && TopicFilter.isLimited(text)) {
-            return Topics.isValidFilter(text)
-                    ? Optional.of(new TopicFilter(text, TopicFilter.Kind.PLAIN, null, 0, text))
-                    : Optional.empty();
-        }
-        return TopicFilter.parse(text);
+        return TopicCheck.parseFilter(policy, text);
     }
 
     private ReasonCode refusal(Pending pending, TopicFilter filter) {
-        int levels = policy.limits().maxTopicLevels();
-        if (levels > 0 && Topics.levels(filter.filter()) > levels
+        if (TopicCheck.refusal(policy, filter) != null
                 || RewrittenFilters.isNote(filter.text())
                 || mount(filter) == null) {
             return ReasonCode.TOPIC_FILTER_INVALID;
@@ -208,10 +201,6 @@ final class SubscribeFlow {
     private boolean authorize(Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
         if (!connection.info().isInner()) {
             context.counters().add(Counter.SUBSCRIBE_CHECK_ACL);
-        }
-        if (TenantBoundary.isClosedTo(client.client(), filter.filter())) {
-            authorized(TenantBoundary.CLOSED, pending, place, filter, options);
-            return true;
         }
         if (authorization.isAllowed(filter.filter())) {
             authorized(Permission.UNDISPUTED, pending, place, filter, options);

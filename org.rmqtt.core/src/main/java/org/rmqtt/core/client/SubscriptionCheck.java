@@ -92,8 +92,9 @@ final class SubscriptionCheck {
         return isCertain;
     }
 
+    /** Whether the rules allow all. One to a reserved topic does not count: delivery never crosses a tenant's boundary. */
     boolean allowsAll() {
-        return denied.isEmpty();
+        return denied.values().stream().allMatch(Permission.RESERVED::equals);
     }
 
     /** How many there were. */

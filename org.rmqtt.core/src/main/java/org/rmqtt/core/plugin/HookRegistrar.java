@@ -25,7 +25,6 @@ import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
-import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.loop.SystemEnvironment;
 
@@ -248,7 +247,7 @@ public final class HookRegistrar {
     void removeTenantResolver(ServiceReference<TenantResolver> reference, TenantResolver service) {
         if (hooks.ask(
                 new Ranked.Named<>(service.getClass().getName(), service), TenantResolver::assignsTenants, true)) {
-            hooks.tenantResolvers().standIn(reference, over -> (client, isAuthenticated) -> TenantDecision.UNAVAILABLE);
+            hooks.tenantResolvers().standIn(reference, over -> new TenantStandIn(service));
         } else {
             hooks.tenantResolvers().remove(reference);
         }

@@ -2,6 +2,7 @@ package org.rmqtt.core.plugin;
 
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +26,7 @@ import org.rmqtt.api.security.EnhancedAuthenticator;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.tenant.TenantQuota;
 import org.rmqtt.api.tenant.TenantResolver;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
@@ -166,9 +168,17 @@ public final class Hooks {
         String current = topic;
         for (Ranked.Named<PublishInterceptor> each : publishInterceptors.all()) {
             String before = current;
-            current = ask(each, interceptor -> interceptor.topicOf(client, before), before);
+            current = ask(each, interceptor -> renamed(before, interceptor.topicOf(client, before)), before);
         }
         return current;
+    }
+
+    /** Checks a topic that an interceptor has supplied. The broker's internal topics contain a wildcard, so none of them passes. */
+    private static String renamed(String before, String after) {
+        if (after != null && !after.equals(before) && !Topics.isValidName(after)) {
+            throw new IllegalArgumentException("the replacement message has an invalid topic name");
+        }
+        return after;
     }
 
     /** See {@link FilterInterceptor#rewrite}. */
@@ -190,9 +200,7 @@ public final class Hooks {
                 if (next == null) {
                     return null;
                 }
-                if (!next.topic().equals(current.topic()) && !Topics.isValidName(next.topic())) {
-                    throw new IllegalArgumentException("the replacement message has an invalid topic name");
-                }
+                renamed(current.topic(), next.topic());
                 current = next;
             } catch (RuntimeException | LinkageError e) {
                 failed(each.name(), e);
@@ -228,6 +236,17 @@ public final class Hooks {
             }
         }
         return TenantDecision.NONE;
+    }
+
+    /** See {@link TenantResolver#quotaOf}. */
+    public Optional<TenantQuota> quotaOf(Tenant tenant) {
+        for (Ranked.Named<TenantResolver> each : tenantResolvers.all()) {
+            Optional<TenantQuota> quota = ask(each, resolver -> resolver.quotaOf(tenant), Optional.empty());
+            if (quota.isPresent()) {
+                return quota;
+            }
+        }
+        return Optional.empty();
     }
 
     /** The receiver that a topic names; null for an ordinary topic. */

@@ -63,8 +63,7 @@ public final class LoopContext {
     public Routed route(Message published, int packetId) {
         assert loop.isInside();
         // what is retained is known again by its number
-        Message message = published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published;
-        retain(message);
+        Message message = retain(published.number() == 0 ? published.withNumber(delivery.nextNumber()) : published);
         Routed routed = delivery.route(message);
         clientEvents.published(message, packetId, routed.hasSubscribers());
         return routed;
@@ -73,8 +72,7 @@ public final class LoopContext {
     /** Retains a message and {@linkplain LoopDelivery#routeAgain routes it again}; on the loop. */
     public Routed routeAgain(Message message) {
         assert loop.isInside();
-        retain(message);
-        return delivery.routeAgain(message);
+        return delivery.routeAgain(retain(message));
     }
 
     LoopInboxes inboxes() {
@@ -86,9 +84,18 @@ public final class LoopContext {
         return services.env();
     }
 
-    private void retain(Message message) {
-        if (message.retain() && services.retained().accept(message) == RetainedMessages.Outcome.REFUSED) {
+    /** Every message that enters the broker on this node passes here. Returns it as it is to be routed. */
+    private Message retain(Message message) {
+        if (!message.retain()) {
+            return message;
+        }
+        if (RetainedQuota.isExceededBy(services, message)) {
+            counters.add(Counter.RETAINED_REFUSED);
+            return RetainedQuota.notRetained(message);
+        }
+        if (services.retained().accept(message) == RetainedMessages.Outcome.REFUSED) {
             counters.add(Counter.RETAINED_REFUSED);
         }
+        return message;
     }
 }

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +27,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Console;
@@ -39,6 +43,7 @@ import org.rmqtt.itest.fixture.Props;
 @Tag("long")
 class TenantsIT {
     private static final String PLUGIN = "rmqtt-tenants";
+    private static final String INGRESS = "rmqtt-bridge-ingress-mqtt";
     private static final String SECRET = "tenants";
     private static final int CLIENT_ID_NOT_VALID = 0x85;
     private static final int TAKEN_OVER = 0x8E;
@@ -59,11 +64,39 @@ class TenantsIT {
 
     private final String b = a + "b";
     private final List<Peer> peers = new ArrayList<>();
+    private final List<Peer> withWills = new ArrayList<>();
+
+    /** The paths by which a message enters a tenant or is renamed. A client's path has the prefix that its topics need. */
+    enum Entry {
+        PUBLISH(""),
+        ALIAS(""),
+        DELAYED("$delayed/1/"),
+        REWRITTEN("raw/"),
+        P2P("p2p/observer/"),
+        WILL(""),
+        DELAYED_WILL("$delayed/1/"),
+        REWRITTEN_WILL("raw/"),
+        P2P_WILL("p2p/observer/"),
+        TRUSTED_HTTP_API(""),
+        TRUSTED_DELAYED_HTTP_API("$delayed/1/"),
+        TRUSTED_REPUBLISH("copy/"),
+        TRUSTED_INGRESS_BRIDGE("");
+
+        final String prefix;
+
+        Entry(String prefix) {
+            this.prefix = prefix;
+        }
+
+        boolean isWill() {
+            return name().endsWith("WILL");
+        }
+    }
 
     private static BrokerProcess.Builder setup(Path place) {
         return BrokerProcess.in(place)
                 .key("node.loops", "1")
-                .plugin("rmqtt-http-api", "")
+                .plugin("rmqtt-http-api", "metrics_sample_interval = '1s'")
                 .plugin("rmqtt-auth-jwt", "hmac_secret = '" + SECRET + "'");
     }
 
@@ -73,6 +106,7 @@ class TenantsIT {
         broker = setup(directory)
                 .key("listener.tcp.external.delayed_publish", "true")
                 .key("listener.tcp.external.limit_subscription", "true")
+                .key("listener.tcp.external.max_topic_levels", "8")
                 .key("listener.tcp.plant.addr", "'127.0.0.1:" + listenerPort + "'")
                 .key("listener.tcp.plant.allow_anonymous", "true")
                 .plugin(
@@ -81,6 +115,7 @@ class TenantsIT {
                         attribute = "tenant"
                         username_separator = "@"
                         allow_without_tenant = true
+                        max_retained_messages = 3
 
                         [[tenants]]
                         name = "plant"
@@ -104,6 +139,9 @@ class TenantsIT {
                             ["allow", { user = "ada@plant", password = "pw" }, "connect"],
                             ["allow", "all", "pubsub", ["own/%c", "named/${attr.rmqtt.tenant}"]],
                             ["deny", { clientid = "ruled" }, "pubsub", ["#"]],
+                            ["deny", "all", "publish", ["in/denied"]],
+                            ["deny", { clientid = "q" }, "subscribe", ["in/denied"]],
+                            ["deny", { clientid = "absent" }, "subscribe", ["in/denied"]],
                             ["allow", "all"],
                         ]""")
                 .plugin(
@@ -116,7 +154,48 @@ class TenantsIT {
                 .plugin("rmqtt-auto-subscription", "subscribes = [{ topic_filter = 'inbox/${clientid}', qos = 1 }]")
                 .plugin("rmqtt-p2p-messaging", "mode = 'both'")
                 .plugin("rmqtt-sys-topic", "")
+                .plugin("rmqtt-sparkplug", "")
+                .plugin(
+                        "rmqtt-republish",
+                        """
+                        [[bridges]]
+                        enable = true
+                        dead_letter_topic = "dead"
+                        [[bridges.entries]]
+                        local.topic_filter = "$tenant/+/copy/#"
+                        remote.skip_levels = 3
+                        remote.topic = "$tenant/${level.2}/${local.topic}"
+                        remote.retain = true
+                        [[bridges.entries]]
+                        local.topic_filter = "$tenant/+/to/+"
+                        remote.topic = "$tenant/${level.4}/in/x"
+                        """)
+                .plugin(INGRESS, "")
                 .start();
+        // the broker is its own remote system
+        broker.plugin(
+                INGRESS,
+                """
+                [[bridges]]
+                enable = true
+                name = "tenants"
+                server = "127.0.0.1:%1$d"
+                [[bridges.entries]]
+                remote.topic = "+/in/#"
+                remote.qos = 1
+                local.topic = "$tenant/${remote.topic}"
+                local.retain = true
+
+                [[bridges]]
+                enable = true
+                name = "plain"
+                server = "127.0.0.1:%1$d"
+                dead_letter_topic = "dead"
+                topics = ['# in 1 "" plain/']
+                """
+                        .formatted(broker.port()));
+        new Api(broker).await("/subscriptions", answer -> Stream.of("+/in/#", "plain/#", "/copy/#", "NBIRTH")
+                .allMatch(answer.text()::contains));
     }
 
     @AfterAll
@@ -454,6 +533,181 @@ class TenantsIT {
         api.await("/metrics/1", answer -> answer.text().matches("(?s).*\"client.throttled\":[1-9].*"));
     }
 
+    /** Sends a retained message to a local topic of tenant a. A will is published when its connection is closed. */
+    private void send(Entry entry, String topic) throws Exception {
+        String id = "sender" + peers.size();
+        switch (entry) {
+            case TRUSTED_HTTP_API, TRUSTED_DELAYED_HTTP_API -> {
+                String mounted = entry.prefix + "$tenant/" + a + "/" + topic;
+                new Api(broker)
+                        .post("/mqtt/publish", json("{'topic': '" + mounted + "', 'payload': 'm', 'retain': true}"));
+            }
+            case TRUSTED_REPUBLISH -> connect(of(a, id)).publish(entry.prefix + topic, 1, "m");
+            case TRUSTED_INGRESS_BRIDGE -> connect(Peer.of(5, id)).publish(a + "/" + topic, 1, "m");
+            default -> {
+                if (entry.isWill()) {
+                    withWills.add(connect(of(a, id).will(entry.prefix + topic, "m", 1, true)));
+                } else {
+                    publish(entry, connect(of(a, id)), topic);
+                }
+            }
+        }
+    }
+
+    private static int publish(Entry entry, Peer client, String topic) throws IOException {
+        if (entry != Entry.ALIAS) {
+            return client.retain(entry.prefix + topic, 1, "m");
+        }
+        // an empty retained message defines the alias, and uses no quota
+        client.sendPublish(1, topic, 0, Props.none().number(Props.TOPIC_ALIAS, 1), "");
+        client.sendPublish(3, "", 1, Props.none().number(Props.TOPIC_ALIAS, 1), "m");
+        return client.awaitAck(4, 1);
+    }
+
+    /** Checks the reason code that a client gets, and that the API predicts it for the client's session. */
+    private void assertRefused(Entry entry, Peer.Setup client, String id, String topic, int reason) throws Exception {
+        Peer peer = connect(client);
+        assertThat(explain("'clientid': '" + id + "'", "publish", entry.prefix + topic))
+                .as(topic)
+                .isFalse();
+        assertThat(
+                        entry.isWill()
+                                ? code(broker.port(), client.will(entry.prefix + topic, "m", 1, true))
+                                : publish(entry, peer, topic))
+                .as(topic)
+                .isEqualTo(reason);
+    }
+
+    private static boolean explain(String client, String action, String topic) throws Exception {
+        return new Api(broker)
+                .post("/acl/check", json("{" + client + ", 'action': '" + action + "', 'topic': '" + topic + "'}"))
+                .object()
+                .get("allowed")
+                .getAsBoolean();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "TRUSTED_.*")
+    void rulesReservedTopicsAndLevelsHoldOnEveryPathOfAClient(Entry entry) throws Exception {
+        Peer observer = connect(of(a, "observer"));
+        observer.subscribe("in/x/#", 1);
+        String id = "$tenant/" + a + "/c";
+
+        assertRefused(entry, of(a, "c"), id, "in/denied", NOT_AUTHORIZED);
+        assertRefused(entry, of(a, "c"), id, "in/x/3/4/5/6/7/8/9", TOPIC_INVALID);
+        if (!entry.prefix.startsWith("p2p/")) {
+            // with a tenant's topic, p2p is an ordinary topic
+            assertRefused(entry, Peer.of(5, a), a, "$tenant/" + a + "/in/x", NOT_AUTHORIZED);
+        }
+        observer.expectNothing();
+    }
+
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = "TRUSTED_.*")
+    void rulesDoNotApplyToTrustedPublishers(Entry entry) throws Exception {
+        Peer admin = connect(administrator());
+        admin.subscribe("$tenant/" + a + "/in/#", 1);
+
+        send(entry, "in/denied");
+
+        assertThat(next(admin)).isEqualTo("$tenant/" + a + "/in/denied=m");
+    }
+
+    /** A client of tenant a, which has room for one more retained message. */
+    private Peer observerNearTheQuota() throws Exception {
+        Peer observer = connect(of(a, "observer"));
+        observer.retain("first", 1, "m");
+        observer.retain("second", 1, "m");
+        return observer;
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void theRetainedQuotaHoldsOnEveryPath(Entry entry) throws Exception {
+        Peer observer = observerNearTheQuota();
+        observer.subscribe("in/+/ok", 1);
+
+        send(entry, "in/1/ok");
+        send(entry, "in/2/ok");
+        for (Peer peer : withWills) {
+            peer.close();
+        }
+
+        List<String> delivered = new ArrayList<>();
+        while (delivered.size() < 2) {
+            Stream.of(next(observer)).filter(each -> each.endsWith("=m")).forEach(delivered::add);
+        }
+        assertThat(delivered).containsExactlyInAnyOrder("in/1/ok=m", "in/2/ok=m");
+        observer.subscribe("in/+/ok", 1);
+        assertThat(next(observer)).isEqualTo(delivered.get(0));
+        observer.expectNothing();
+    }
+
+    @Test
+    void theRetainedQuotaHoldsForSparkplugCertificates() throws Exception {
+        Peer observer = observerNearTheQuota();
+        observer.subscribe("$sparkplug/#", 1);
+        for (String node : List.of("n1", "n2")) {
+            observer.publish("spBv1.0/g/NBIRTH/" + node, 0, "m");
+            assertThat(next(observer)).endsWith(node + "=m");
+        }
+
+        observer.subscribe("$sparkplug/#", 1);
+        assertThat(next(observer)).endsWith("n1=m");
+        observer.expectNothing();
+    }
+
+    @Test
+    void theContentOfAMessageCannotLeadABridgeIntoAReservedTopic() throws Exception {
+        Peer admin = connect(administrator());
+        admin.subscribe(Props.none(), 1, "dead", "last", "$tenant/" + b + "/#", "$SYS/forged");
+        Peer outsider = connect(Peer.of(5, "outsider"));
+
+        connect(of(a, "c")).publish("to/" + b, 1, "republished");
+        assertThat(next(admin)).isEqualTo("dead=republished");
+        outsider.publish("plain/$tenant/" + b + "/x", 1, "mapped");
+        assertThat(next(admin)).isEqualTo("dead=mapped");
+        outsider.publish("plain/$SYS/forged", 1, "forged");
+        assertThat(next(admin)).isEqualTo("dead=forged");
+        outsider.publish("plain/raw/$tenant/" + b + "/x", 1, "rewritten");
+        outsider.publish("plain/last", 1, "m");
+        assertThat(next(admin)).isEqualTo("last=m");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"in/denied, false", "in/open, true"})
+    void explainGivesTheRealVerdictForEveryFormOfClientAndTopic(String topic, boolean isAllowed) throws Exception {
+        Peer own = connect(of(a, "q"));
+        assertThat(own.publish(topic, 1, "m") != NOT_AUTHORIZED).isEqualTo(isAllowed);
+        assertThat(own.subscribe(topic, 1) != NOT_AUTHORIZED).isEqualTo(isAllowed);
+        String root = "$tenant/" + a + "/";
+
+        for (String client : List.of(
+                "'clientid': '" + root + "q'",
+                "'clientid': '" + root + "absent'",
+                "'clientid': '" + root + "q', 'ipaddr': '10.0.0.1'",
+                "'clientid': 'q', 'username': 'ada@" + a + "'")) {
+            for (String form : List.of("", root, "raw/", root + "raw/")) {
+                for (String asked : List.of("publish ", "publish $delayed/5/", "subscribe ", "subscribe $share/g/")) {
+                    String[] words = (asked + form + topic).split(" ", 2);
+                    assertThat(explain(client, words[0], words[1]))
+                            .as("%s: %s%s", client, asked, form)
+                            .isEqualTo(isAllowed);
+                }
+            }
+            assertThat(explain(client, "publish", "$tenant/" + b + "/" + topic)).isFalse();
+            assertThat(explain(client, "subscribe", "$tenant/+/" + topic)).isFalse();
+        }
+        assertThat(explain("'clientid': 'q'", "subscribe", root + topic)).isFalse();
+        for (String form : List.of("", root, "raw/", "$delayed/5/", "$tenant/" + a + "$/$delayed/5/")) {
+            assertThat(new Api(broker)
+                            .get("/topics/explain?clientid=" + root + "q&topic=" + form + topic)
+                            .text())
+                    .as(form)
+                    .contains(json("'topic':'" + root + topic + "','access':{'allowed':" + isAllowed));
+        }
+    }
+
     @Test
     void tenantsStayApartWhileThePluginChangesOrIsGone(@TempDir Path place) throws Exception {
         try (BrokerProcess node = setup(place)
@@ -473,6 +727,8 @@ class TenantsIT {
             api.call("PUT", "/plugins/1/" + PLUGIN + "/unload", null);
             assertThat(code(port, of(a, "late"))).isEqualTo(UNAVAILABLE);
             assertThat(code(port, Peer.of(5, "anonymous"))).isEqualTo(UNAVAILABLE);
+            assertThat(api.get("/health/ready").status()).isEqualTo(503);
+            api.await("/alarms", answer -> answer.text().contains(PLUGIN + " is stopped: every CONNECT is refused"));
             sender.publish("x", 1, "stopped");
             assertThat(next(own)).isEqualTo("x=stopped");
             int mark = node.mark();
@@ -499,6 +755,7 @@ class TenantsIT {
             assertThat(sender.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
         }
         try (BrokerProcess node = setup(place).start()) {
+            node.awaitLine(line -> line.contains("WARN") && line.contains(PLUGIN + " was unloaded or removed"));
             Peer outsider = connect(of(a, "c").resume(), node.port());
             assertThat(outsider.sessionPresent()).isFalse();
             assertThat(outsider.subscribe(Props.none(), 1, "x", "$tenant/#")).containsExactly(1, NOT_AUTHORIZED);

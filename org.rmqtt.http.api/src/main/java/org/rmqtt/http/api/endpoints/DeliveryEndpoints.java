@@ -10,7 +10,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.broker.BrokerRuntime;
-import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.broker.Destination;
 import org.rmqtt.api.broker.DropView;
@@ -157,30 +156,22 @@ public record DeliveryEndpoints(
 
     /** On the node of the publisher, whose rules would decide. */
     private CompletionStage<JsonObject> destination(JsonObject with) {
-        ClientInfo supposed = AccessActions.supposed(new Body("", with));
-        return runtime.client(supposed.clientId())
-                .thenCompose(session -> runtime.destination(
-                        session.map(ClientView::client).orElse(supposed),
-                        with.get("topic").getAsString()))
-                .thenCompose(to -> {
-                    JsonObject asked = with.deepCopy();
-                    asked.addProperty("topic", to.topic());
-                    return access.explain(asked)
-                            .thenCombine(
-                                    receivers(
-                                            to,
-                                            supposed.clientId(),
-                                            with.get("qos").getAsInt()),
-                                    (verdict, receivers) -> Json.of(
-                                            "topic",
-                                            to.topic(),
-                                            "access",
-                                            verdict,
-                                            "receivers",
-                                            receivers.stream().limit(ROWS).toList(),
-                                            "has_more",
-                                            receivers.size() > ROWS));
-                });
+        return access.subject(with).thenCompose(subject -> destination(subject.client(), with));
+    }
+
+    private CompletionStage<JsonObject> destination(ClientInfo client, JsonObject with) {
+        return runtime.destination(client, with.get("topic").getAsString()).thenCompose(to -> access.explain(with)
+                .thenCombine(
+                        receivers(to, client.clientId(), with.get("qos").getAsInt()),
+                        (verdict, receivers) -> Json.of(
+                                "topic",
+                                to.topic(),
+                                "access",
+                                verdict,
+                                "receivers",
+                                receivers.stream().limit(ROWS).toList(),
+                                "has_more",
+                                receivers.size() > ROWS)));
     }
 
     private CompletionStage<List<JsonObject>> receivers(Destination to, String publisher, int qos) {

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -15,7 +14,6 @@ import java.util.function.Supplier;
 import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.access.Users;
 import org.rmqtt.api.broker.BrokerRuntime;
-import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.ListenerInfo;
@@ -26,11 +24,22 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Network;
+import org.rmqtt.api.security.Verdict;
+import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Body;
 
 /** What one node does for {@code AccessEndpoints}. Any thread. */
 public final class AccessActions {
+    /** The listener of a client without a session is unknown, so {@code $delayed}, {@code $exclusive} and {@code $limit} are prefixes. */
+    private static final ConnectionPolicy ANY_LISTENER = new ConnectionPolicy(
+            new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, true, true),
+            ConnectionPolicy.DEFAULT.keepAlive(),
+            ConnectionPolicy.DEFAULT.delivery(),
+            ConnectionPolicy.DEFAULT.limits(),
+            ConnectionPolicy.DEFAULT.expiry());
+
     private final BrokerRuntime runtime;
     private final AccessControl control;
     private final Supplier<Users> users;
@@ -93,7 +102,41 @@ public final class AccessActions {
                 executor);
     }
 
-    /** About the client of a session, unless the question says who it is to be. */
+    /**
+     * The client that a question is about.
+     *
+     * @param refusal why it could not connect; null if it could
+     */
+    public record Subject(ClientInfo client, boolean isSession, String refusal) {}
+
+    /** The client of a session, unless there is none or the question describes the client. Its tenant is resolved as at CONNECT. */
+    public CompletionStage<Subject> subject(JsonObject with) {
+        ClientInfo supposed = supposed(new Body("", with));
+        return runtime.client(supposed.clientId()).thenCompose(session -> {
+            if (session.isPresent() && !with.has("username") && !with.has("ipaddr")) {
+                return CompletableFuture.completedFuture(
+                        new Subject(session.get().client(), true, null));
+            }
+            return Tenant.isMounted(supposed.clientId())
+                    ? CompletableFuture.completedFuture(new Subject(supposed, false, null))
+                    : control.tenantOf(supposed).thenApply(decision -> inTenant(supposed, decision));
+        });
+    }
+
+    private static Subject inTenant(ClientInfo client, TenantDecision decision) {
+        if (decision instanceof TenantDecision.Member member) {
+            return new Subject(client.withClientId(member.tenant().mountClientId(client.clientId())), false, null);
+        }
+        return new Subject(
+                client,
+                false,
+                decision instanceof TenantDecision.Refuse refusal
+                        ? "its CONNECT would be refused: " + refusal.reasonString() + "; a tenant's client is named "
+                                + Tenant.ROOT + "{tenant}/{clientid}"
+                        : null);
+    }
+
+    /** The verdict that the {@linkplain #subject subject} of a question would get. */
     public CompletionStage<JsonElement> explain(JsonObject with) {
         Body body = new Body("", with);
         String topic = body.required("topic");
@@ -103,23 +146,23 @@ public final class AccessActions {
                     case "subscribe" -> Authorizer.Action.SUBSCRIBE;
                     default -> throw ApiException.bad("field action must be publish or subscribe");
                 };
-        String asked = (action == Authorizer.Action.PUBLISH
-                        ? Optional.of(topic).filter(Topics::isValidName)
-                        : TopicFilter.parse(topic).map(TopicFilter::filter))
-                .orElseThrow(() -> ApiException.bad(
-                        "field topic = '" + topic + "' is not a valid topic to " + body.required("action") + " to"));
+        if (action == Authorizer.Action.PUBLISH
+                ? !Topics.isValidName(topic)
+                : TopicFilter.parse(topic).isEmpty()) {
+            throw ApiException.bad(
+                    "field topic = '" + topic + "' is not a valid topic to " + body.required("action") + " to");
+        }
         QoS qos = QoS.of((int) body.number("qos", 0, 0, 2));
         boolean retain = body.flag("retain", false);
-        ClientInfo supposed = supposed(body);
-        return runtime.client(supposed.clientId()).thenCompose(session -> {
-            ClientInfo client = with.has("username") || with.has("ipaddr")
-                    ? supposed
-                    : session.map(ClientView::client).orElse(supposed);
-            return control.explain(client, action, asked, qos, retain).thenApply(verdict -> {
+        return subject(with).thenCompose(subject -> {
+            CompletionStage<Verdict.Known> decided = subject.refusal() == null
+                    ? control.explain(subject.client(), action, topic, qos, retain)
+                    : CompletableFuture.completedFuture(new Verdict.Known(false, subject.refusal(), false, 0));
+            return decided.thenApply(verdict -> {
                 JsonObject json = new JsonObject();
                 json.addProperty("allowed", verdict.allowed());
                 json.addProperty("reason", Objects.requireNonNullElse(verdict.reason(), "decided by a plug-in"));
-                json.addProperty("session", client != supposed);
+                json.addProperty("session", subject.isSession());
                 json.addProperty("node_id", runtime.nodeId());
                 return json;
             });
@@ -127,7 +170,7 @@ public final class AccessActions {
     }
 
     /** Without an address it has one that RFC 5737 keeps for examples. */
-    public static ClientInfo supposed(Body body) {
+    private static ClientInfo supposed(Body body) {
         InetSocketAddress address = new InetSocketAddress(
                 checked(() -> Network.parse(body.word("ipaddr", "192.0.2.1"))).address(), 0);
         return new ClientInfo(
@@ -135,6 +178,6 @@ public final class AccessActions {
                 body.word("username", null),
                 MqttVersion.V5,
                 false,
-                new ConnectionInfo("none", address, address, null, ConnectionPolicy.DEFAULT));
+                new ConnectionInfo("none", address, address, null, ANY_LISTENER));
     }
 }
