@@ -45,7 +45,7 @@ class ServersTest {
         Replica() throws Exception {
             InMemoryDirectoryServerConfig settings = new InMemoryDirectoryServerConfig("dc=plant");
             settings.setListenerConfigs(
-                    InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getByName("127.0.0.1"), 0, null));
+                    InMemoryListenerConfig.createLDAPConfig("ldap", InetAddress.getLoopbackAddress(), 0, null));
             settings.setSchema(null);
             settings.addInMemoryOperationInterceptor(this);
             server = new InMemoryDirectoryServer(settings);
