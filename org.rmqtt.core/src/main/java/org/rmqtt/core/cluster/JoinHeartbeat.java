@@ -34,10 +34,14 @@ final class JoinHeartbeat {
 
     /** Runs on the timer, because installing a large state occupies the cluster's thread. */
     void sendUntil(CompletableFuture<?> done, long intervalMillis) {
-        PeerNetwork current = network;
-        if (current != null && !done.isDone()) {
-            current.peers().forEach(node -> current.ask(node, SUBJECT, new byte[0]));
-            Future<?> unused = env.schedule(() -> sendUntil(done, intervalMillis), intervalMillis);
+        if (done.isDone()) {
+            return;
         }
+        // null while the network's bundle restarts
+        PeerNetwork current = network;
+        if (current != null) {
+            current.peers().forEach(node -> current.ask(node, SUBJECT, new byte[0]));
+        }
+        Future<?> unused = env.schedule(() -> sendUntil(done, intervalMillis), intervalMillis);
     }
 }
