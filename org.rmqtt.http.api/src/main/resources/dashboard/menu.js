@@ -5,6 +5,7 @@ import { bridges } from "/dashboard/pages/bridges.js";
 import { client } from "/dashboard/pages/client.js";
 import { clients, stored } from "/dashboard/pages/clients.js";
 import { cluster } from "/dashboard/pages/cluster.js";
+import { configuration } from "/dashboard/pages/configuration.js";
 import { downloads } from "/dashboard/pages/downloads.js";
 import { history } from "/dashboard/pages/history.js";
 import { listeners } from "/dashboard/pages/listeners.js";
@@ -34,6 +35,7 @@ export const menu = [
   },
   {
     tokens: page("API tokens", tokens, "administer"),
+    configuration: page("Configuration", configuration, "administer"),
     history: page("Configuration history", history, "administer"),
     audit: page("Audit log", audit, "administer"),
     downloads: page("Downloads", downloads, "administer"),

@@ -17,6 +17,7 @@ final class ShellHelp {
               stats                             gauges, such as connections
               metrics                           counters, such as messages received
               bans                              active bans
+              config show [PREFIX]              this node's settings, their sources and what they override
               config history                    the latest versions of the cluster configuration
             Change the cluster:
               publish [-q QOS] [-r] TOPIC TEXT  publishes a message; -r retains it
@@ -26,6 +27,7 @@ final class ShellHelp {
               log level [LEVEL]                 shows or sets the log level: trace, debug, info, warn, error, off
               giveup NODE...                    deletes the sessions of permanently lost nodes
               config set PLUGIN KEY VALUE...    changes a setting of a plug-in
+              config unset PLUGIN KEY           removes a setting of a plug-in
               config start|stop PLUGIN          starts or stops a plug-in, persistently
               config rollback VERSION           restores the values from before a version
             Change this node:

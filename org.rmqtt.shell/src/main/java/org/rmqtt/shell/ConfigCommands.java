@@ -1,5 +1,7 @@
 package org.rmqtt.shell;
 
+import org.rmqtt.api.config.NodeConfig;
+import java.util.stream.Collectors;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -15,7 +17,7 @@ import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog;
 
-/** The commands for the configuration of a Raft cluster. */
+/** The commands for the configuration of this node and of a Raft cluster. */
 @Component(
         name = "org.rmqtt.shell.config",
         service = ConfigCommands.class,
@@ -24,21 +26,25 @@ public final class ConfigCommands {
     private static final String AUTHOR = "(shell)";
 
     private final ClusterConfig config;
+    private final NodeConfig node;
     private final KeyCatalog keys;
 
     /** For the cluster of this node. */
     @Activate
-    public ConfigCommands(@Reference ClusterConfig config, @Reference KeyCatalog keys) {
+    public ConfigCommands(@Reference ClusterConfig config, @Reference NodeConfig node, @Reference KeyCatalog keys) {
+        this.node = node;
         this.config = config;
         this.keys = keys;
     }
 
     /** Shows the history, or commits a change. */
     @Descriptor(
-            "the cluster configuration: config history, config set PLUGIN KEY VALUE..., config start|stop PLUGIN, config rollback VERSION")
+            "the configuration: config show [PREFIX], config history, config set PLUGIN KEY VALUE..., config unset PLUGIN KEY, config start|stop PLUGIN, config rollback VERSION")
     public Object config(String... words) throws InterruptedException, TimeoutException {
         if (words.length == 1 && words[0].equals("history")) {
             return history();
+        } else if (words.length > 0 && words.length <= 2 && words[0].equals("show")) {
+            return show(words.length == 1 ? "" : words[1]);
         }
         long version = Commands.await(commit(List.of(words)));
         Commands.await(config.whenApplied(version));
@@ -52,6 +58,8 @@ public final class ConfigCommands {
                     AUTHOR,
                     words.get(1),
                     Map.of(words.get(2), value(words.get(1), words.get(2), words.subList(3, words.size()))));
+        } else if (verb.equals("unset") && words.size() == 3) {
+            return config.configure(AUTHOR, words.get(1), Collections.singletonMap(words.get(2), null));
         } else if (verb.matches("start|stop") && words.size() == 2) {
             return config.change(
                     AUTHOR,
@@ -61,7 +69,7 @@ public final class ConfigCommands {
             return config.rollBack(AUTHOR, Long.parseLong(words.get(1)));
         }
         throw new UsageException(
-                "expected config history, set PLUGIN KEY VALUE..., start PLUGIN, stop PLUGIN or rollback VERSION");
+                "expected config show [PREFIX], history, set PLUGIN KEY VALUE..., unset PLUGIN KEY, start PLUGIN, stop PLUGIN or rollback VERSION");
     }
 
     /** A word has no type, so it is what its key accepts: a number or a boolean, a string, or a list of one. */
@@ -79,6 +87,26 @@ public final class ConfigCommands {
             }
         }
         throw refusal;
+    }
+
+    /** The keys of this node whose plug-in or name begins with a prefix. */
+    private TextTable show(String prefix) {
+        TextTable table = new TextTable("plugin", "key", "value", "source", "overrides");
+        node.settings().stream()
+                .filter(setting -> setting.plugin().startsWith(prefix) || setting.key().startsWith(prefix))
+                .forEach(setting -> table.row(
+                        setting.plugin(),
+                        setting.key(),
+                        setting.value().text(),
+                        source(setting.value()),
+                        setting.overrides().stream()
+                                .map(value -> value.text() + " (" + source(value) + ")")
+                                .collect(Collectors.joining(", "))));
+        return table;
+    }
+
+    private static String source(NodeConfig.Value value) {
+        return (value.source() + " " + value.location()).strip();
     }
 
     private TextTable history() {

@@ -13,11 +13,11 @@ final class ShellAudit {
 
     /** One command that only reads. Gogo's syntax can hide further commands in an argument. */
     private static final Pattern READS = Pattern.compile(
-            "(?:(?:clients|health|retained|subs|routes|cluster|stats|metrics|bans|help|lb)(?: [^;|(){}<>`&\\n]*)?|plugins|log level|config history|)");
+            "(?:(?:clients|health|retained|subs|routes|cluster|stats|metrics|bans|help|lb|config show)(?: [^;|(){}<>`&\\n]*)?|plugins|log level|config history|)");
 
     /** Commands whose arguments are neither secrets nor payloads. */
     private static final Pattern PLAIN = Pattern.compile(
-            "(?:plugins|config (?:start|stop|rollback)|kick|giveup|trace|ban|unban|log|start|stop|uninstall) [^;|(){}<>`&]*");
+            "(?:plugins|config (?:start|stop|unset|rollback)|kick|giveup|trace|ban|unban|log|start|stop|uninstall) [^;|(){}<>`&]*");
 
     private static final int MAX_CHARS = 300;
 

@@ -1,5 +1,9 @@
 package org.rmqtt.auth.file;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.nio.file.FileSystemException;
+import java.nio.file.NoSuchFileException;
 import java.io.IOException;
 import java.util.Collections;
 import java.util.HashSet;
@@ -84,11 +88,14 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     // guarded by this, which no loop asks for
     private PasswordFile file;
     private WatchedFile watched;
+    private final UserOverrides overrides;
+    private Map<String, PasswordFile.User> configured = Map.of();
 
     /** Reads the file and begins to watch it. */
     @Activate
     public FileAuth(BundleContext context, Map<String, Object> properties) {
         services = new SecurityServices(context, NAME, this);
+        overrides = new UserOverrides(Path.of(context.getProperty("rmqtt.data.dir"), "config", "users"));
         modified(properties);
         toleratesStrangers = users == null;
         scopes = Stream.of(new UserScope(), authorizer.scope())
@@ -131,12 +138,14 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private void load() {
         try {
             AtomicInteger wrong = new AtomicInteger();
-            Map<String, PasswordFile.User> now = file.parse(watched.read(), problem -> {
+            Map<String, PasswordFile.User> parsed = file.parse(read(), problem -> {
                 if (wrong.incrementAndGet() <= MOST_PROBLEMS) {
                     LOG.error("{}", problem);
                 }
             });
             if (users == null || watched.isUnchanged()) {
+                Map<String, PasswordFile.User> now = overrides.over(parsed);
+                configured = parsed;
                 users = now;
                 hashes = now.entrySet().stream()
                         .collect(Collectors.toUnmodifiableMap(
@@ -156,6 +165,18 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                     users == null
                             ? "no users are loaded (add one with rmqttd passwd)"
                             : "the previous users remain in effect");
+        }
+    }
+
+    /** In a read-only directory, all users may have been added at run time. */
+    private String read() throws IOException {
+        try {
+            return watched.read();
+        } catch (NoSuchFileException e) {
+            if (!configured.isEmpty() || overrides.isEmpty()) {
+                throw e;
+            }
+            return "";
         }
     }
 
@@ -240,7 +261,16 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             throw new IOException(services.trouble());
         }
         try {
-            boolean wasThere = file.put(changes);
+            boolean wasThere = changes.keySet().stream().anyMatch(users()::containsKey);
+            try {
+                wasThere |= file.put(changes);
+            } catch (FileSystemException e) {
+                if (Files.exists(file.path()) && !Files.isReadable(file.path())) {
+                    throw e;
+                }
+                LOG.info("Failed to write password file {}; persisting the change in the data directory", file.describe(e));
+            }
+            overrides.put(changes, Files.exists(file.path()) ? file.parse(WatchedFile.text(file.path()).text(), problem -> {}) : configured);
             load();
             return wasThere;
         } catch (IOException e) {

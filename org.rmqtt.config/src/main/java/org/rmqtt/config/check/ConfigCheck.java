@@ -141,12 +141,12 @@ public final class ConfigCheck {
             return ListenerPath.of(parts[1])
                     .filter(listener -> Catalog.LISTENER_KINDS.contains(listener.kind()))
                     .map(listener -> meaning(
-                            Catalog.listener().key(listener.key()),
+                            catalog.listener().key(listener.key()),
                             Catalog.LISTENER_PID + "~" + listener.kind() + "." + listener.name(),
                             key -> documented("# listener ", listener.key())))
                     .orElse(null);
         }
-        Section section = Catalog.main().get(parts[0]);
+        Section section = catalog.main().get(parts[0]);
         return section == null
                 ? null
                 : meaning(section.key(parts[1]), section.pid(), key -> documented(" " + parts[0], path));
@@ -186,8 +186,8 @@ public final class ConfigCheck {
         String text = description.isEmpty() ? "in effect" : description;
         return value == null || value.source().compareTo(Value.Source.FILE) <= 0
                 ? text
-                : "overridden by the " + (value.source() == Value.Source.ENVIRONMENT ? "environment" : "command line")
-                        + "; " + text;
+                : "overridden " + (value.source() == Value.Source.RUN_TIME ? "at " : "by the ") + value.source() + "; "
+                        + text;
     }
 
     private int sumUp() {

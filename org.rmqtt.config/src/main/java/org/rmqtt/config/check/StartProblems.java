@@ -26,12 +26,15 @@ final class StartProblems {
     private final Map<String, Map<String, Object>> properties;
     private final List<Problem> found = new ArrayList<>();
 
-    private StartProblems(Loaded loaded) {
+    private final PluginCatalog catalog;
+
+    private StartProblems(Loaded loaded, PluginCatalog catalog) {
+        this.catalog = catalog;
         properties = loaded.properties();
     }
 
     static List<Problem> of(Loaded loaded, PluginCatalog catalog, Set<String> started, Set<String> there) {
-        StartProblems problems = new StartProblems(loaded);
+        StartProblems problems = new StartProblems(loaded, catalog);
         for (String plugin : started) {
             if (!there.contains(plugin)) {
                 problems.error("plugins.default_startups: unknown plug-in " + plugin
@@ -99,7 +102,7 @@ final class StartProblems {
     /** The values of {@code rmqtt.toml} by key. */
     private Map<String, Object> node() {
         Map<String, Object> node = new HashMap<>();
-        Catalog.main().forEach((name, section) -> properties
+        catalog.main().forEach((name, section) -> properties
                 .getOrDefault(section.pid(), Map.of())
                 .forEach((key, value) -> node.put(name + "." + key, value)));
         String host = node.get("http.org.apache.felix.http.host").toString();

@@ -3,16 +3,18 @@ package org.rmqtt.config.cluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog.Entry;
-import org.rmqtt.config.sync.StateFile;
 import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.config.toml.StateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,8 +67,13 @@ final class Applier {
         return last != null && last.version == version && last.values == scope.values();
     }
 
-    /** Applies what is due of a scope's entries, whose keys are those of the scope; gives whether there was anything. */
-    boolean apply(ConfigScope scope, long version, Map<String, Entry> entries) {
+    /**
+     * Applies what is due of a scope's entries; gives whether there was anything.
+     *
+     * @param entries by the keys of the scope in the cluster configuration
+     * @param here gives the key on this node for each of those
+     */
+    boolean apply(ConfigScope scope, long version, Map<String, Entry> entries, UnaryOperator<String> here) {
         boolean isStart = !seen.containsKey(scope.name());
         Map<String, String> local = scope.values();
         initial.computeIfAbsent(scope.name(), name -> new HashMap<>(local));
@@ -77,7 +84,7 @@ final class Applier {
             if (receipt == null || !receipt.version.equals(stamp(entry))) {
                 due.put(key, entry);
             } else if (receipt.original != receipt.applied) {
-                long digest = Canonical.digest(local.get(key));
+                long digest = Canonical.digest(local.get(here.apply(key)));
                 if (digest == receipt.original && (isStart || failures.containsKey(path))) {
                     due.put(key, entry);
                 } else if (digest != receipt.applied) {
@@ -88,14 +95,14 @@ final class Applier {
         failures.keySet()
                 .removeIf(path -> path.startsWith(scope.name() + "/")
                         && !due.containsKey(path.substring(scope.name().length() + 1)));
-        if (!due.isEmpty() && !attempt(scope, due, local)) {
+        if (!due.isEmpty() && !attempt(scope, due, local, here)) {
             // one change that does not fit this node must not hold the others back
             Map<Long, Map<String, Entry>> byVersion = new TreeMap<>();
             due.forEach((key, entry) -> byVersion
                     .computeIfAbsent(entry.version(), any -> new TreeMap<>())
                     .put(key, entry));
             if (byVersion.size() > 1) {
-                byVersion.values().forEach(some -> attempt(scope, some, local));
+                byVersion.values().forEach(some -> attempt(scope, some, local, here));
             }
         }
         seen.put(scope.name(), new Seen(version, local));
@@ -103,9 +110,29 @@ final class Applier {
         return !due.isEmpty();
     }
 
-    private boolean attempt(ConfigScope scope, Map<String, Entry> due, Map<String, String> local) {
+    /** The same for the whole cluster configuration. */
+    boolean applyAll(ConfigScope scope, long version, Map<String, Entry> entries, LocalKeys localKeys) {
+        String prefix = scope.name() + "/";
+        Map<String, Entry> shared = new HashMap<>(entries);
+        shared.keySet().removeIf(path -> !path.startsWith(prefix));
+        Map<String, Entry> own = new HashMap<>();
+        Map<String, String> here = new HashMap<>();
+        new TableNames(shared, scope.values()).locate().forEach((path, located) -> {
+            if (!localKeys.contains(path)) {
+                own.put(path.substring(prefix.length()), entries.get(path));
+                here.put(path.substring(prefix.length()), located.substring(prefix.length()));
+            }
+        });
+        return apply(scope, version, own, here::get);
+    }
+
+    private boolean attempt(
+            ConfigScope scope, Map<String, Entry> due, Map<String, String> local, UnaryOperator<String> here) {
         Map<String, String> changes = new TreeMap<>();
-        due.forEach((key, entry) -> changes.put(key, entry.value()));
+        due.entrySet().stream()
+                .sorted(Comparator.comparingLong(each -> each.getValue().version()))
+                .forEach(each ->
+                        changes.put(here.apply(each.getKey()), each.getValue().value()));
         try {
             scope.apply(changes);
         } catch (IOException | RuntimeException e) {
@@ -119,11 +146,11 @@ final class Applier {
         due.forEach((key, entry) -> {
             String path = scope.name() + "/" + key;
             Receipt before = receipts.get(path);
-            long replaced = Canonical.digest(local.get(key));
+            long replaced = Canonical.digest(local.get(here.apply(key)));
             long applied = Canonical.digest(entry.value());
             // a change in this node's web console is in force here before the cluster commits it
             long original = replaced == applied
-                    ? Canonical.digest(initial.get(scope.name()).get(key))
+                    ? Canonical.digest(initial.get(scope.name()).get(here.apply(key)))
                     : replaced;
             boolean isFollowUp = before != null && before.applied == replaced;
             remember(path, new Receipt(stamp(entry), applied, isFollowUp ? before.original : original));

@@ -40,6 +40,7 @@ import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.toml.Canonical;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -195,15 +196,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     }
 
     private void apply(ConfigScope scope, long version, Map<String, Entry> entries) {
-        String prefix = scope.name() + "/";
-        LocalKeys local = localKeys();
-        Map<String, Entry> own = new HashMap<>();
-        entries.forEach((path, entry) -> {
-            if (path.startsWith(prefix) && !local.contains(path)) {
-                own.put(path.substring(prefix.length()), entry);
-            }
-        });
-        if (applier.apply(scope, version, own)) {
+        if (applier.applyAll(scope, version, entries, localKeys())) {
             flush();
         }
     }
@@ -309,8 +302,7 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
     @Override
     public CompletionStage<Long> configure(String author, String plugin, Map<String, ?> properties) {
         Map<String, String> values = new HashMap<>();
-        properties.forEach((key, value) ->
-                values.put(plugin + "/" + key, SettingsScope.encode(node.catalog(), plugin, key, value)));
+        properties.forEach((key, value) -> values.put(plugin + "/" + key, value == null ? null : Canonical.of(value)));
         return change(author, SETTINGS, values);
     }
 

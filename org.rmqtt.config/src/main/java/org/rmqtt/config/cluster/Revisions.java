@@ -1,6 +1,7 @@
 package org.rmqtt.config.cluster;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.SettingsLog.Change;
@@ -53,7 +55,16 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
             changes.add(new Change(path, scope.values().get(keyOf(path)), value));
         });
         byScope.forEach(ConfigScope::check);
-        return log.append(author, changes);
+        return append(author, changes);
+    }
+
+    private TableNames tables() {
+        return new TableNames(
+                log.entries(), running(ClusterConfig.SETTINGS + "/").values());
+    }
+
+    private CompletionStage<Long> append(String author, List<Change> changes) {
+        return log.append(author, tables().withCompanions(changes));
     }
 
     CompletionStage<Long> rollBack(String author, long version) {
@@ -61,24 +72,35 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                 .filter(each -> each.version() == version)
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("version " + version + " is not in the history"));
-        Map<String, Entry> entries = log.entries();
+        TableNames tables = tables();
+        Map<String, String> located = tables.locate();
+        Map<String, Entry> latest = tables.latest(located);
         Map<String, String> restored = new HashMap<>();
         for (Change change : revision.changes()) {
-            Entry now = entries.get(change.key());
-            if (!running(change.key()).isReversible()) {
+            if (TableNames.isCompanion(change.key())) {
+                continue;
+            } else if (!running(change.key()).isReversible()) {
                 throw new IllegalArgumentException(change.key() + " cannot be rolled back");
-            } else if (now != null && !Objects.equals(now.value(), change.after())) {
-                throw new IllegalArgumentException(
-                        "version " + now.version() + " has changed " + change.key() + " again; roll that back first");
             }
-            restored.put(change.key(), change.before());
+            String here = located.getOrDefault(change.key(), change.key());
+            for (Entry now : Arrays.asList(tables.entries().get(change.key()), latest.get(here))) {
+                if (now != null && !Objects.equals(now.value(), change.after())) {
+                    throw new IllegalArgumentException("version " + now.version() + " has changed " + change.key()
+                            + " again; roll that back first");
+                }
+            }
+            if (!tables.canRestore(change.key(), located, revision)) {
+                throw new IllegalArgumentException("the table of " + change.key() + " has been deleted or replaced");
+            }
+            restored.put(here, change.before());
         }
         return commit(author, restored);
     }
 
     /** Commits what has changed in some scopes since their values were taken, unless it has come from the cluster. */
     CompletionStage<Long> share(String author, Map<ConfigScope, Map<String, String>> earlier) {
-        Map<String, Entry> entries = log.entries();
+        TableNames tables = tables();
+        Map<String, Entry> entries = tables.latest(tables.locate());
         List<Change> changes = new ArrayList<>();
         earlier.forEach((scope, before) -> {
             Map<String, String> after = scope.values();
@@ -101,7 +123,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
 
             scope.check(own);
         });
-        return changes.isEmpty() ? CompletableFuture.completedFuture(0L) : log.append(author, changes);
+        return changes.isEmpty() ? CompletableFuture.completedFuture(0L) : append(author, changes);
     }
 
     private List<Revision> revisions() {
@@ -118,6 +140,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                             each.timeMillis(),
                             each.author(),
                             each.changes().stream()
+                                    .filter(change -> !TableNames.isCompanion(change.key()))
                                     .map(change -> new Change(
                                             change.key(),
                                             shown(change.key(), change.before()),

@@ -5,16 +5,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.key.PluginCatalog;
-import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.config.toml.Canonical;
 
@@ -43,8 +39,7 @@ final class SettingsScope implements ConfigScope {
             now.forEach((pid, properties) -> {
                 if (isOfPlugin(pid)) {
                     String plugin = pid.substring("org.".length()).replace('.', '-');
-                    properties.forEach(
-                            (key, value) -> all.put(plugin + "/" + key, encode(node.catalog(), plugin, key, value)));
+                    properties.forEach((key, value) -> all.put(plugin + "/" + key, Canonical.of(value)));
                 }
             });
             values = Map.copyOf(all);
@@ -56,16 +51,8 @@ final class SettingsScope implements ConfigScope {
     private boolean isOfPlugin(String pid) {
         return node.catalog().pluginOf(pid).isPresent()
                 && !pid.contains("~")
-                && Catalog.main().values().stream()
+                && node.catalog().main().values().stream()
                         .noneMatch(section -> section.pid().equals(pid));
-    }
-
-    /** Rules lose their spacing, as they do on their way through a file. */
-    static String encode(PluginCatalog catalog, String plugin, String key, Object value) {
-        return Canonical.of(Optional.ofNullable(catalog.of(plugin))
-                .flatMap(section -> section.ruleList(key))
-                .<Object>map(list -> RuleLists.texts(list, RuleLists.forFile(list, value)))
-                .orElse(value));
     }
 
     @Override
@@ -75,6 +62,11 @@ final class SettingsScope implements ConfigScope {
             all.putAll(changed);
             all.values().removeIf(Objects::isNull);
             keys.check(plugin, all);
+            try {
+                node.check(KeyCatalog.pid(plugin), changed);
+            } catch (IOException e) {
+                throw new IllegalStateException(e.getMessage(), e);
+            }
         });
     }
 
@@ -82,8 +74,6 @@ final class SettingsScope implements ConfigScope {
     public void apply(Map<String, String> changes) throws IOException {
         Map<String, String> differing = new TreeMap<>(changes);
         differing.entrySet().removeIf(change -> Objects.equals(change.getValue(), values().get(change.getKey())));
-        // an invalid file would keep the node from its next start
-        check(differing);
         for (Map.Entry<String, Map<String, Object>> plugin : decode(differing).entrySet()) {
             node.change(KeyCatalog.pid(plugin.getKey()), plugin.getValue());
         }

@@ -19,6 +19,9 @@ public final class Declaration {
     private static final String ALWAYS = "configuration=always";
     private static final String LISTED = "configuration=listed";
 
+    /** Followed by a section of {@code rmqtt.toml}, whose keys the interface declares. Only shipped bundles can use it. */
+    private static final String SECTION = "section=";
+
     private final JarClasses classes;
     private final String plugin;
     private final String type;
@@ -30,7 +33,7 @@ public final class Declaration {
         String[] parts = clause.strip().split("\\s*;\\s*", 2);
         String[] names = parts[0].split("\\s*=\\s*");
         attribute = parts.length < 2 ? "" : parts[1];
-        if (names.length != 2 || !List.of("", ALWAYS, LISTED).contains(attribute)) {
+        if (names.length != 2 || !(List.of("", ALWAYS, LISTED).contains(attribute) || attribute.startsWith(SECTION))) {
             throw new IOException(MoreKeys.HEADER + " is invalid: expected plug-in=interface, found " + clause);
         }
         this.classes = classes;
@@ -64,6 +67,11 @@ public final class Declaration {
         return plugin;
     }
 
+    /** The section of {@code rmqtt.toml} that it declares; empty for a plug-in. */
+    String sectionName() {
+        return attribute.startsWith(SECTION) ? attribute.substring(SECTION.length()) : "";
+    }
+
     /** Whether it gets a configuration without a file, given the names in {@code plugins.default_startups}. */
     boolean isConfigured(List<String> listed) {
         return attribute.equals(ALWAYS) || attribute.equals(LISTED) && listed.contains(plugin);
@@ -88,7 +96,15 @@ public final class Declaration {
     synchronized Section section() {
         if (section == null) {
             try {
-                section = new Section(KeyCatalog.pid(plugin), KeySchema.of(classes.loadClass(type)));
+                String pid = KeyCatalog.pid(plugin);
+                KeySchema schema = KeySchema.of(classes.loadClass(type));
+                section = new Section(
+                        pid,
+                        sectionName().isEmpty()
+                                ? schema
+                                : KeySchema.of(schema.declared().stream()
+                                        .filter(key -> !Catalog.isDerived(pid, key.name()))
+                                        .toList()));
             } catch (ClassNotFoundException | RuntimeException | LinkageError | AnnotationFormatError e) {
                 throw unreadable(classes.jar, e);
             }

@@ -3,7 +3,7 @@ package org.rmqtt.config.key;
 import java.util.Optional;
 
 /**
- * The path of a listener's key, {@code listener.<kind>.<name>.<key>}, taken apart. Names may have dots.
+ * The path of a listener's key, {@code listener.<kind>.<name>.<key>}, taken apart. Names may have dots, but keys have none.
  *
  * @param kind the kind, which may be none that there is
  * @param name the name
@@ -22,12 +22,7 @@ public record ListenerPath(String kind, String name, String key) {
         if (first < 1 || last < first + 2 || last == rest.length() - 1) {
             return Optional.empty();
         }
-        // a known key may have dots too, so the longest one counts
-        int dot = rest.indexOf('.', first + 2);
-        while (dot < last && Catalog.listener().key(rest.substring(dot + 1)) == null) {
-            dot = rest.indexOf('.', dot + 1);
-        }
         return Optional.of(
-                new ListenerPath(rest.substring(0, first), rest.substring(first + 1, dot), rest.substring(dot + 1)));
+                new ListenerPath(rest.substring(0, first), rest.substring(first + 1, last), rest.substring(last + 1)));
     }
 }

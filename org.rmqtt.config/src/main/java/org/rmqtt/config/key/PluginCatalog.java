@@ -13,7 +13,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 
 /**
- * The keys that plug-ins declare with the header {@value MoreKeys#HEADER}, whether they are shipped or in the plug-in directory.
+ * The keys that the core and plug-ins declare with the header {@value MoreKeys#HEADER}, whether they are shipped or in the plug-in directory.
  * They are read from the jars, since files are checked before plug-ins are installed and without the framework. Of a plug-in's code
  * only its declared checks run. Thread-safe.
  *
@@ -26,6 +26,7 @@ public final class PluginCatalog {
     /** The framework property in which the launcher names the plug-in directory. */
     public static final String DEPLOYED = "felix.fileinstall.dir";
 
+    private static final String LISTENER = "listener";
     private static final String OURS = "org.rmqtt.";
 
     /** No plug-ins, and with large manifests. */
@@ -36,6 +37,9 @@ public final class PluginCatalog {
 
     /** Null until the manifests have been read. */
     private Map<String, Declaration> shipped;
+
+    /** The sections of {@code rmqtt.toml} that shipped bundles declare; filled with {@link #shipped}. */
+    private final Map<String, Declaration> sections = new TreeMap<>();
 
     private PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
         jars = bundles.filter(jar -> jar.name().startsWith(OURS)
@@ -67,10 +71,22 @@ public final class PluginCatalog {
 
     /** The keys of a plug-in, or null if it declares none. */
     public Section of(String plugin) {
-        Section ofTheCore = Catalog.ofTheCore(plugin);
-        return ofTheCore != null
-                ? ofTheCore
-                : declaration(plugin).map(Declaration::section).orElse(null);
+        return declaration(plugin).map(Declaration::section).orElse(null);
+    }
+
+    /** The sections of {@code rmqtt.toml} by the first part of their keys, without the listeners. */
+    public synchronized Map<String, Section> main() {
+        shipped();
+        Map<String, Section> all = new TreeMap<>(Catalog.SECTIONS);
+        sections.forEach((name, declaration) -> all.put(name, declaration.section()));
+        all.remove(LISTENER);
+        return all;
+    }
+
+    /** The keys of a listener. */
+    public synchronized Section listener() {
+        shipped();
+        return sections.get(LISTENER).section();
     }
 
     /** Where a plug-in declares its keys. A shipped plug-in's declaration cannot be replaced. */
@@ -119,7 +135,13 @@ public final class PluginCatalog {
             Map<String, Declaration> all = new TreeMap<>();
             for (BundleJar jar : jars) {
                 try {
-                    Declaration.of(jar, jars).forEach(each -> all.put(each.plugin(), each));
+                    for (Declaration each : Declaration.of(jar, jars)) {
+                        if (each.sectionName().isEmpty()) {
+                            all.put(each.plugin(), each);
+                        } else {
+                            sections.put(each.sectionName(), each);
+                        }
+                    }
                 } catch (IOException e) {
                     throw Declaration.unreadable(jar, e);
                 }

@@ -16,10 +16,6 @@ import org.rmqtt.api.config.MoreKeys;
  * @param pid the PID, or the factory PID
  */
 public record Section(String pid, KeySchema schema) {
-    Section(String pid, DeclaredKey... keys) {
-        this(pid, KeySchema.of(List.of(keys)));
-    }
-
     /** The key of a name, or of another name for it; null if there is none. */
     public DeclaredKey key(String name) {
         return schema.key(name);
@@ -54,13 +50,23 @@ public record Section(String pid, KeySchema schema) {
     /**
      * Converts a value that is set at run time to what Config Admin gets.
      *
-     * @param key a key of this section
-     * @throws IllegalArgumentException if the value is invalid; the message names the key and has no secret
+     * @throws IllegalArgumentException if the key is unknown or the value is invalid; the message names the key and has no secret
      */
-    public Object convert(DeclaredKey key, Object value) {
+    public Object convert(String name, Object value) {
+        DeclaredKey key = key(name);
+        if (key == null) {
+            String text = schema.expandsVariables()
+                    ? name + " is not a known key"
+                    : "unknown key " + name + " of "
+                            + pid.substring("org.".length()).replace('.', '-');
+            throw new IllegalArgumentException(text + Nearest.hint(name, schema.beside(name)));
+        } else if (!key.acts()) {
+            throw new IllegalArgumentException(name + " has no effect: " + key.whyIgnored());
+        }
         Optional<MoreKeys.RuleList> list = ruleList(key.name());
         if (list.isPresent()) {
-            String[] rules = RuleLists.texts(list.get(), value);
+            // rules lose their spacing, as they do on their way through a file
+            String[] rules = RuleLists.texts(list.get(), RuleLists.forFile(list.get(), value));
             reject(schema.read(Map.of(key.name(), rules)).findings().stream()
                     .filter(finding -> finding.path().startsWith(key.name() + "."))
                     .filter(finding -> finding.kind() != Finding.Kind.WARNING)

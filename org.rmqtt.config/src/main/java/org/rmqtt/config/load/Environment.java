@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
@@ -116,7 +115,7 @@ final class Environment {
             return flat;
         }
         String end = parts[2];
-        String key = Catalog.listener().keys().stream()
+        String key = catalog.listener().keys().stream()
                 .map(DeclaredKey::name)
                 .filter(known -> end.endsWith("_" + flat(known)) && end.length() > known.length() + 1)
                 .max(Comparator.comparingInt(String::length))

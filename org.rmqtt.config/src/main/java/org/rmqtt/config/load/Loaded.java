@@ -13,14 +13,33 @@ import org.rmqtt.api.config.MoreKeys;
  * @param values by PID and property; the PID of a listener is the factory PID, a tilde and its name
  * @param problems what was found on the way
  * @param builtInRules the rule lists that no source sets
+ * @param configured what files, environment and command line set, before the overrides
+ * @param overrides those of the sources that no later edit has replaced
  */
-public record Loaded(Map<String, Map<String, Value>> values, List<Problem> problems, List<BuiltInRules> builtInRules) {
+public record Loaded(
+        Map<String, Map<String, Value>> values,
+        List<Problem> problems,
+        List<BuiltInRules> builtInRules,
+        Map<String, Map<String, Value>> configured,
+        Overrides overrides) {
     /** A rule list of a plug-in that has its built-in rules. */
     public record BuiltInRules(String plugin, MoreKeys.RuleList key) {}
 
     /** Whether it can be used. */
     public boolean isUsable() {
-        return problems.stream().noneMatch(problem -> problem.severity() == Problem.Severity.ERROR);
+        return firstError().isEmpty();
+    }
+
+    /** Why this must not replace the configuration in force. */
+    public Optional<String> refusal(Loaded before) {
+        return firstError().or(() -> lostRules(before));
+    }
+
+    private Optional<String> firstError() {
+        return problems.stream()
+                .filter(problem -> problem.severity() == Problem.Severity.ERROR)
+                .map(Problem::text)
+                .findFirst();
     }
 
     /** Why this must not replace an earlier configuration: it has lost rules, so that the built-in ones would apply. */
@@ -40,6 +59,11 @@ public record Loaded(Map<String, Map<String, Value>> values, List<Problem> probl
 
     /** The properties of each PID without their sources. */
     public Map<String, Map<String, Object>> properties() {
+        return properties(values);
+    }
+
+    /** The same for other values. */
+    public static Map<String, Map<String, Object>> properties(Map<String, Map<String, Value>> values) {
         Map<String, Map<String, Object>> all = new LinkedHashMap<>();
         values.forEach((pid, properties) -> {
             Map<String, Object> plain = new LinkedHashMap<>();

@@ -27,7 +27,7 @@ import org.rmqtt.config.load.Problem.Severity;
 import org.rmqtt.config.load.Value.Source;
 import org.rmqtt.config.toml.TomlFile;
 
-/** Makes one configuration of all sources: defaults, then files, then environment, then command line. Pure. */
+/** The resolver: a pure function from all sources to the value and the source of each key. {@link Source} has the precedence. */
 public final class Loader {
     private static final String LISTENER = "listener";
     private static final String EVERYWHERE = "0.0.0.0:1883";
@@ -65,6 +65,8 @@ public final class Loader {
         loader.files();
         loader.environment();
         loader.commandLine();
+        Map<String, Map<String, Value>> configured = loader.configured();
+        Overrides overrides = loader.overrides(Loaded.properties(configured));
         loader.configure(catalog.configured(loader.listed()));
         List<Loaded.BuiltInRules> builtIn = loader.builtInRules();
         PluginFiles.check(sources, catalog, loader.listed(), builtIn, loader.findings);
@@ -72,7 +74,7 @@ public final class Loader {
         loader.listeners();
         loader.http();
         loader.log();
-        return new Loaded(loader.values, loader.findings.inOrder(), builtIn);
+        return new Loaded(loader.values, loader.findings.inOrder(), builtIn, configured, overrides);
     }
 
     private void defaults() {
@@ -91,7 +93,12 @@ public final class Loader {
     }
 
     private void put(String pid, String property, Object value, Source source) {
-        values.computeIfAbsent(pid, p -> new LinkedHashMap<>()).put(property, new Value(value, source));
+        put(pid, property, value, source, "");
+    }
+
+    private void put(String pid, String property, Object value, Source source, String location) {
+        values.computeIfAbsent(pid, p -> new LinkedHashMap<>())
+                .compute(property, (same, overridden) -> new Value(value, source, location, overridden));
     }
 
     private void files() {
@@ -130,7 +137,7 @@ public final class Loader {
             // RMQTT's way to say that each node is given its own
             return;
         }
-        Section section = Catalog.main().get(first);
+        Section section = catalog.main().get(first);
         DeclaredKey key = section == null ? null : section.key(rest);
         if (key == null) {
             unknown(path, where, mainPaths());
@@ -157,9 +164,9 @@ public final class Loader {
             String pid = Catalog.LISTENER_PID + "~" + name;
             listeners.putIfAbsent(name, where);
             values.computeIfAbsent(pid, p -> new LinkedHashMap<>());
-            DeclaredKey key = Catalog.listener().key(parts.key());
+            DeclaredKey key = catalog.listener().key(parts.key());
             if (key == null) {
-                List<String> known = Catalog.listener().keys().stream()
+                List<String> known = catalog.listener().keys().stream()
                         .map(other -> LISTENER + "." + name + "." + other.name())
                         .toList();
                 unknown(path, where, known);
@@ -180,7 +187,7 @@ public final class Loader {
             return;
         }
         try {
-            put(pid, key.name(), key.convert(raw), source);
+            put(pid, key.name(), key.convert(raw), source, where.text());
         } catch (IllegalArgumentException e) {
             // a URL may carry credentials
             Object shown =
@@ -194,9 +201,9 @@ public final class Loader {
         findings.addUnknownKey(where, "unknown key " + path + hint);
     }
 
-    private static List<String> mainPaths() {
+    private List<String> mainPaths() {
         List<String> paths = new ArrayList<>();
-        Catalog.main().forEach((name, section) -> section.keys().forEach(key -> paths.add(name + "." + key.name())));
+        catalog.main().forEach((name, section) -> section.keys().forEach(key -> paths.add(name + "." + key.name())));
         return paths;
     }
 
@@ -215,7 +222,7 @@ public final class Loader {
             for (int i = 0; i < rules.length; i++) {
                 keys.get(plugin).put(path + "." + i, places.apply(path + "." + i));
             }
-            put(KeyCatalog.pid(plugin), path, rules, source);
+            put(KeyCatalog.pid(plugin), path, rules, source, places.apply(path).text());
         } catch (IllegalArgumentException e) {
             findings.add(Severity.ERROR, places.apply(path), e.getMessage());
         }
@@ -234,7 +241,7 @@ public final class Loader {
         }
         if (known == null || known.schema().expandsVariables()) {
             // the plug-in converts it; checkAsWhole finds what is wrong
-            put(KeyCatalog.pid(plugin), path, Section.plain(raw), source);
+            put(KeyCatalog.pid(plugin), path, Section.plain(raw), source, where.text());
             return;
         }
         DeclaredKey key = known.key(path);
@@ -363,6 +370,43 @@ public final class Loader {
         });
     }
 
+    // ---- run-time changes
+
+    private Map<String, Map<String, Value>> configured() {
+        Map<String, Map<String, Value>> configured = new LinkedHashMap<>();
+        values.forEach((pid, properties) -> {
+            configured.put(pid, new LinkedHashMap<>(properties));
+            configured.get(pid).values().removeIf(value -> value.source() == Source.DEFAULT);
+        });
+        return configured;
+    }
+
+    private Overrides overrides(Map<String, Map<String, Object>> configured) {
+        findings.nextSource();
+        Where where = findings.at("run-time change");
+        Overrides overrides = sources.overrides().rebase(configured);
+        overrides
+                .values(configured)
+                .forEach((pid, changes) -> changes.forEach((property, raw) -> {
+                    Paths.Place place = Paths.of(pid, property, catalog).orElse(null);
+                    if (raw == null) {
+                        values.get(pid).compute(property, (same, value) -> defaultUnder(value));
+                    } else if (place == null) {
+                        // the jar that declared the keys is gone
+                        put(pid, property, Section.plain(raw), Source.RUN_TIME);
+                    } else if (place.plugin() == null) {
+                        main(place.path(), raw, Source.RUN_TIME, where);
+                    } else {
+                        plugin(place.plugin(), place.path(), raw, Source.RUN_TIME, part -> where);
+                    }
+                }));
+        return overrides;
+    }
+
+    private static Value defaultUnder(Value value) {
+        return value == null || value.source() == Source.DEFAULT ? value : defaultUnder(value.overridden());
+    }
+
     // ---- what belongs together
 
     private void listeners() {
@@ -443,7 +487,7 @@ public final class Loader {
 
     /** There is one HTTP server for console, API and dashboard: RMQTT's key of the API is another name of its address. */
     private Value httpAddress() {
-        Value address = values.get(HTTP_PID).remove("laddr");
+        Value address = values.get(HTTP_PID).get("laddr");
         String plugin = keys.keySet().stream()
                 .filter(each -> catalog.shippedPlugins().contains(each)
                         && catalog.of(each).key(HTTP_ADDRESS) != null)
@@ -466,6 +510,7 @@ public final class Loader {
     /** The address of the HTTP server, as Felix wants it. */
     private void http() {
         Value address = httpAddress();
+        values.get(HTTP_PID).put("laddr", address);
         String text = address.value().toString();
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replaceAll("[\\[\\]]", "");

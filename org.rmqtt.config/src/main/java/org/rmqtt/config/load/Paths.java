@@ -30,12 +30,12 @@ public final class Paths {
             return Optional.of(new Place(
                     null,
                     "listener." + listener + "." + property,
-                    Catalog.listener(),
-                    Catalog.listener().key(property)));
+                    catalog.listener(),
+                    catalog.listener().key(property)));
         }
-        for (Map.Entry<String, Section> section : Catalog.main().entrySet()) {
-            DeclaredKey key = section.getValue().key(property);
-            if (section.getValue().pid().equals(pid) && key != null) {
+        for (Map.Entry<String, Section> section : catalog.main().entrySet()) {
+            if (section.getValue().pid().equals(pid)) {
+                DeclaredKey key = section.getValue().key(property);
                 return Optional.of(new Place(null, section.getKey() + "." + property, section.getValue(), key));
             }
         }

@@ -11,22 +11,24 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.config.key.SecurityTypos;
+import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.toml.FileText;
+import org.rmqtt.config.toml.StateFile;
 import org.rmqtt.config.toml.TomlFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The files of the configuration: {@code rmqtt.toml}, the folder with the files of plug-ins, and beside them the overlay in
- * the data folder, where changes go whose file cannot be written.
+ * The files of the configuration: {@code rmqtt.toml}, the directory with the files of plug-ins, and the overrides in the data
+ * directory. An overlay that an earlier release has left there is read until {@link LegacyOverrides} has migrated it.
  */
 public final class ConfigFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigFiles.class);
@@ -193,7 +195,31 @@ public final class ConfigFiles {
      *
      * @throws IllegalArgumentException if one is no TOML
      */
-    public Sources sources(Map<Path, FileText> texts) {
+    public Sources sources(Map<Path, FileText> texts) throws IOException {
+        return sources(texts, readOverrides());
+    }
+
+    StateFile overridesFile() {
+        return new StateFile(overlay.resolve("overrides"));
+    }
+
+    Overrides readOverrides() throws IOException {
+        Map<String, String> stored = overridesFile().read();
+        try {
+            return Overrides.decode(stored);
+        } catch (RuntimeException e) {
+            // the cause may quote a secret
+            throw new IOException(
+                    overridesFile().path() + " is corrupt; restore it, or delete it and repeat the run-time changes");
+        }
+    }
+
+    /** False for all files if the configuration directory itself is at that place. */
+    boolean isOverlay(Path file) {
+        return file.startsWith(overlay) && (main == null || !main.startsWith(overlay));
+    }
+
+    Sources sources(Map<Path, FileText> texts, Overrides overrides) {
         List<TomlFile> mains = new ArrayList<>();
         if (main == null) {
             mains.add(TomlFile.parse("built-in configuration", defaults()));
@@ -214,7 +240,7 @@ public final class ConfigFiles {
                 }
             });
         }
-        return new Sources(mains, plugins, environment, commandLine);
+        return new Sources(mains, plugins, environment, commandLine, overrides);
     }
 
     private static String defaults() {
@@ -225,33 +251,18 @@ public final class ConfigFiles {
         }
     }
 
-    /** The file that is read for a plug-in, or for null the main one; nothing if that is built in, or cannot be written. */
-    private Path writable(String plugin) {
+    /** The file that is read for a plug-in, or for null the main one. Empty if that is built in, or cannot be written. */
+    Optional<Path> writable(String plugin) {
         if (main == null) {
-            return null;
+            return Optional.empty();
         }
         Path file = plugin == null ? main : pluginsFolder(lastMainText).resolve(plugin + ".toml");
         try {
             Path folder = (Files.exists(file) ? file.toRealPath() : file.toAbsolutePath()).getParent();
-            boolean writable = (!Files.exists(file) || Files.isWritable(file)) && Files.isWritable(folder);
-            return writable ? file : null;
+            return Optional.of(file)
+                    .filter(any -> (!Files.exists(file) || Files.isWritable(file)) && Files.isWritable(folder));
         } catch (IOException e) {
-            return null;
+            return Optional.empty();
         }
-    }
-
-    /** The files to write a change to, the best first: the one that is read if it can be written, then its overlay. */
-    List<Path> targets(String plugin) {
-        Path overlaid = plugin == null
-                ? overlay.resolve(MAIN)
-                : overlay.resolve("plugins").resolve(plugin + ".toml");
-        Path original = writable(plugin);
-        return original == null ? List.of(overlaid) : List.of(original, overlaid);
-    }
-
-    /** Writes a file as a whole, as it was saved before. */
-    static void write(Path file, FileText text) throws IOException {
-        Files.createDirectories(file.toAbsolutePath().getParent());
-        WholeFile.write(file, text.bytes());
     }
 }

@@ -30,10 +30,12 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
-import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.toml.FileText;
 import org.slf4j.Logger;
@@ -45,9 +47,15 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         immediate = true,
-        service = {ConfigurationListener.class, Runnable.class, AlarmSource.class, NodeProperties.class},
+        service = {
+            ConfigurationListener.class,
+            Runnable.class,
+            AlarmSource.class,
+            NodeProperties.class,
+            NodeConfig.class
+        },
         property = "rmqtt.reload=configuration")
-public final class ConfigSync implements ConfigurationListener, Runnable, AlarmSource, NodeProperties {
+public final class ConfigSync implements ConfigurationListener, Runnable, AlarmSource, NodeProperties, NodeConfig {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigSync.class);
     private static final long POLL_MILLIS = 250;
     private static final String OVERRIDE_PREFIX = "rmqtt.override.";
@@ -59,8 +67,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     private final ConfigFiles files;
     private final PluginCatalog catalog;
     private final Installer installer;
-    private final WriteBack writeBack;
-    private final RuntimeSecrets secrets;
+    private final Path data;
     private final HttpKeystore keystore;
     private final HttpPortWatch httpPort;
     private final ScheduledExecutorService thread;
@@ -68,7 +75,8 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     private final AtomicBoolean isReloadDue = new AtomicBoolean();
     private final FrameworkListener starting = this::frameworkChanged;
 
-    private volatile Loaded loaded;
+    /** Null until the sources are read. */
+    private volatile ConfigStore store;
 
     /** Why the files are not in force; empty if they are. */
     private volatile String rejection = "";
@@ -76,7 +84,6 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     private volatile String saidTrouble = "";
 
     // confined to the thread
-    private EditWatch watch;
     private String trouble = "";
 
     /** Loads the configuration and begins to watch. */
@@ -84,14 +91,12 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     public ConfigSync(BundleContext context, @Reference ConfigurationAdmin admin) {
         this.context = context;
         String file = context.getProperty("rmqtt.config.file");
-        Path data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
+        data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
         catalog = PluginCatalog.inFolder(
                 context.getProperty(PluginCatalog.FOLDER), context.getProperty(PluginCatalog.DEPLOYED));
         installer = new Installer(admin, new Defaults(context));
-        secrets = new RuntimeSecrets(data);
-        writeBack = new WriteBack(files, catalog, secrets);
         keystore = new HttpKeystore(data);
         httpPort = new HttpPortWatch(context);
         thread = Executors.newSingleThreadScheduledExecutor(task -> {
@@ -144,23 +149,20 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     private void load() {
         try {
-            Map<Path, FileText> texts = files.texts();
-            secrets.read();
-            watch = new EditWatch(files.main(), texts);
-            loaded = Loader.load(files.sources(texts), catalog);
-            report(loaded, List.of());
+            store = new ConfigStore(files, data, catalog, any -> true);
+            report(store.loaded(), List.of());
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("{}", e.getMessage());
         }
     }
 
     private void install() {
-        if (loaded == null || !loaded.isUsable()) {
+        if (store == null || !store.loaded().isUsable()) {
             giveUp();
             return;
         }
         try {
-            installer.install(keystore.atStart(secrets.over(loaded)));
+            installer.install(keystore.atStart(store.loaded().properties()), null);
             thread.scheduleWithFixedDelay(this::poll, POLL_MILLIS, POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("{}", e.getMessage());
@@ -200,6 +202,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     private void poll() {
         try {
+            EditWatch watch = store.watch();
             Optional<Map<Path, FileText>> edit = watch.look(files.texts());
             if (edit.isPresent()) {
                 reload(edit.get(), "Configuration reloaded after a file change");
@@ -210,7 +213,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             } else {
                 renewKeystore();
             }
-            if (httpPort.isRetryDue(loaded.properties().get(HttpKeystore.PID))) {
+            if (httpPort.isRetryDue(store.loaded().properties().get(HttpKeystore.PID))) {
                 LOG.info("The HTTP port has become free; starting the HTTP server");
                 installer.touch(HttpKeystore.PID);
             }
@@ -230,7 +233,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     private void renewKeystore() throws IOException {
         if (keystore.isStale()) {
             try {
-                installer.install(keystore.in(secrets.over(loaded)));
+                installer.install(keystore.in(store.loaded().properties()), null);
                 LOG.info("Reloaded the certificate of the HTTP server");
             } catch (IllegalArgumentException e) {
                 LOG.error(
@@ -241,39 +244,25 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     }
 
     private void reload(Map<Path, FileText> texts, String done) throws IOException {
-        Loaded fresh;
         try {
-            fresh = Loader.load(files.sources(texts), catalog);
+            Loaded fresh = store.resolve(texts);
+            report(fresh, store.loaded().problems());
+            Optional<String> refusal = fresh.refusal(store.loaded());
+            if (!fresh.isUsable()) {
+                LOG.error("Configuration change rejected; the previous configuration stays active");
+                rejection = refusal.orElseThrow();
+            } else if (refusal.isPresent()) {
+                reject(refusal.get());
+            } else {
+                Map<String, Map<String, Object>> wanted = keystore.in(fresh.properties());
+                store.accept(texts, fresh);
+                rejection = "";
+                installer.install(wanted, null);
+                LOG.info(done);
+            }
         } catch (IllegalArgumentException e) {
             reject(e.getMessage());
-            return;
         }
-        report(fresh, loaded.problems());
-        if (!fresh.isUsable()) {
-            LOG.error("Configuration change rejected; the previous configuration stays active");
-            rejection = fresh.problems().stream()
-                    .filter(each -> each.severity() == Problem.Severity.ERROR)
-                    .findFirst()
-                    .orElseThrow()
-                    .text();
-            return;
-        }
-        Optional<String> lost = fresh.lostRules(loaded);
-        if (lost.isPresent()) {
-            reject(lost.get());
-            return;
-        }
-        Map<String, Map<String, Object>> wanted;
-        try {
-            wanted = keystore.in(secrets.over(fresh));
-        } catch (IllegalArgumentException e) {
-            reject(e.getMessage());
-            return;
-        }
-        loaded = fresh;
-        rejection = "";
-        installer.install(wanted);
-        LOG.info(done);
     }
 
     private void reject(String why) {
@@ -288,9 +277,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         if (!unread.isEmpty()) {
             found.add(new Condition("configuration", "rejected", "Configuration change rejected: " + unread));
         }
-        List<Problem> oversights = loaded == null
+        List<Problem> oversights = store == null
                 ? List.of()
-                : loaded.problems().stream()
+                : store.loaded().problems().stream()
                         .filter(Problem::isOversight)
                         .filter(problem -> !isClaimed(problem))
                         .toList();
@@ -326,36 +315,63 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         }
     }
 
+    /** Persists what was changed in Config Admin. What is refused, or was dropped without being changed, is restored. */
     private void changed(ConfigurationEvent event) {
+        String pid = event.getPid();
+        if (installer.snapshot().isEmpty()) {
+            return;
+        }
         try {
-            if (event.getType() == ConfigurationEvent.CM_DELETED) {
-                deleted(event.getPid());
-                return;
-            }
-            Map<String, Object> changes = installer.foreignChanges(event.getPid());
-            if (!changes.isEmpty()) {
-                persist(event.getPid(), changes);
-                installer.adopt(event.getPid(), changes);
+            // a listener that was deleted at run time stays closed at the next start
+            Map<String, Object> changes = event.getType() != ConfigurationEvent.CM_DELETED
+                    ? installer.foreignChanges(pid)
+                    : pid.contains("~") && !installer.isIntact(pid) ? Map.of("enable", false) : Map.of();
+            if (event.getFactoryPid() != null
+                    && !pid.matches(".*~(" + String.join("|", Catalog.LISTENER_KINDS) + ")\\..+")) {
+                LOG.warn(
+                        "The configuration {} is not persisted: define a listener in rmqtt.toml to make it permanent",
+                        pid);
+            } else if (!changes.isEmpty()) {
+                persistOrRestore(pid, changes);
+            } else if (!installer.isIntact(pid)) {
+                reconcile(pid);
             }
         } catch (IOException | RuntimeException e) {
-            LOG.error("Failed to persist a change of {} to its configuration file: {}", event.getPid(), e.toString());
+            LOG.error("Failed to process a change of {} in Config Admin: {}", pid, e.toString());
         }
     }
 
-    /** A listener that was deleted at run time stays closed at the next start. */
-    private void deleted(String pid) throws IOException {
-        if (installer.knows(pid) && pid.contains("~")) {
-            installer.forget(pid);
-            persist(pid, Map.of("enable", false));
+    private void persistOrRestore(String pid, Map<String, Object> changes) throws IOException {
+        try {
+            store.change(pid, changes);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.error("Change of {} rejected; restoring its previous values: {}", pid, e.getMessage());
+            if (!installer.snapshot().containsKey(pid)) {
+                installer.delete(pid);
+            }
         }
+        reconcile(pid);
     }
 
-    private void persist(String pid, Map<String, Object> changes) throws IOException {
-        writeBack.write(pid, changes, loaded, watch);
-        if (rejection.isEmpty()) {
-            Loaded written = Loader.load(files.sources(watch.inForce()), catalog);
-            loaded = written.isUsable() ? written : loaded;
+    private void reconcile(String edited) throws IOException {
+        Map<String, Map<String, Object>> wanted = store.loaded().properties();
+        try {
+            wanted = keystore.in(wanted);
+        } catch (IllegalArgumentException e) {
+            // a certificate file that is unusable at the moment must not block other changes
+            wanted.put(HttpKeystore.PID, installer.snapshot().get(HttpKeystore.PID));
         }
+        installer.install(wanted, edited);
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return SettingsView.of(store.loaded(), catalog);
+    }
+
+    @Override
+    public void configure(String plugin, Map<String, ?> changes) throws IOException {
+        change(KeyCatalog.pid(plugin), changes);
     }
 
     @Override
@@ -369,10 +385,18 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     }
 
     @Override
-    public void change(String pid, Map<String, Object> changes) throws IOException {
+    public void change(String pid, Map<String, ?> changes) throws IOException {
         await(() -> {
-            persist(pid, changes);
-            installer.change(pid, changes);
+            store.change(pid, changes);
+            reconcile(null);
+            return null;
+        });
+    }
+
+    @Override
+    public void check(String pid, Map<String, ?> changes) throws IOException {
+        await(() -> {
+            store.check(pid, changes);
             return null;
         });
     }
@@ -386,6 +410,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         try {
             thread.submit(task).get();
         } catch (ExecutionException e) {
+            if (e.getCause() instanceof IllegalArgumentException refusal) {
+                throw refusal;
+            }
             throw new IOException(e.getCause().getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -96,11 +96,6 @@ final class EditWatch {
         return Map.copyOf(inForce);
     }
 
-    /** Whether a file is empty whose former text is in force. */
-    boolean isHeld(Path path) {
-        return known.containsKey(path) && !known.get(path).equals(inForce.get(path));
-    }
-
     /** The broker itself has changed a file; if it was not as known, the next looks find the rest of the change. */
     void wrote(Path path, FileText before, FileText after) {
         if (before.equals(known.getOrDefault(path, FileText.of("")))) {

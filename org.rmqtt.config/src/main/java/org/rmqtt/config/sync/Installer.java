@@ -2,52 +2,67 @@ package org.rmqtt.config.sync;
 
 import java.io.IOException;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.TreeSet;
-import java.util.function.Predicate;
 import org.osgi.service.cm.Configuration;
 import org.osgi.service.cm.ConfigurationAdmin;
+import org.rmqtt.config.key.Catalog;
 
-/** Brings properties into Config Admin and remembers what it brought. Confined to the thread of {@link ConfigSync}. */
+/** The reconciler: makes Config Admin match the resolved configuration. Confined to the thread of {@link ConfigSync}. */
 final class Installer {
-    private static final List<String> LAST = List.of("org.rmqtt.plugins");
+    private static final String PLUGINS = "org.rmqtt.plugins";
 
     private final ConfigurationAdmin admin;
     private final Defaults defaults;
-    private final Map<String, Map<String, Object>> installed = new LinkedHashMap<>();
-    private volatile Map<String, Map<String, Object>> snapshot = Map.of();
+    private volatile Map<String, Map<String, Object>> installed = Map.of();
 
     Installer(ConfigurationAdmin admin, Defaults defaults) {
         this.admin = admin;
         this.defaults = defaults;
     }
 
-    /** Creates, changes and deletes configurations until they are as wanted; what is as wanted already is not touched. */
-    void install(Map<String, Map<String, Object>> wanted) throws IOException {
-        for (String pid : new TreeSet<>(installed.keySet())) {
+    /**
+     * Creates, changes and deletes configurations until they are as wanted; what is as wanted already is not touched.
+     *
+     * @param edited a PID that somebody else may have changed in Config Admin, or null
+     */
+    void install(Map<String, Map<String, Object>> wanted, String edited) throws IOException {
+        Map<String, Map<String, Object>> before = installed;
+        for (String pid : before.keySet()) {
             if (!wanted.containsKey(pid)) {
-                installed.remove(pid);
-                configuration(pid).delete();
+                delete(pid);
             }
         }
-        install(wanted, pid -> !LAST.contains(pid));
-        install(wanted, LAST::contains);
-        publish();
+        // plug-ins start after they have their settings
+        for (String pid : wanted.keySet().stream()
+                .sorted(Comparator.comparing(PLUGINS::equals))
+                .toList()) {
+            Map<String, Object> properties = wanted.get(pid);
+            if (pid.equals(edited) ? !holds(pid, properties) : !equal(properties, before.get(pid))) {
+                configuration(pid).update(new Hashtable<>(properties));
+            }
+        }
+        installed = Collections.unmodifiableMap(wanted);
     }
 
-    private void install(Map<String, Map<String, Object>> wanted, Predicate<String> which) throws IOException {
-        for (Map.Entry<String, Map<String, Object>> entry : wanted.entrySet()) {
-            String pid = entry.getKey();
-            if (which.test(pid) && !equal(entry.getValue(), installed.get(pid))) {
-                installed.put(pid, entry.getValue());
-                configuration(pid).update(new Hashtable<>(entry.getValue()));
-            }
-        }
+    void delete(String pid) throws IOException {
+        configuration(pid).delete();
+    }
+
+    private boolean holds(String pid, Map<String, Object> properties) throws IOException {
+        Dictionary<String, Object> now = configuration(pid).getProperties();
+        return now != null
+                && properties.keySet().stream().allMatch(name -> now.get(name) != null)
+                && differences(pid, properties).isEmpty();
+    }
+
+    /** Whether Config Admin has the installed properties of a PID. */
+    boolean isIntact(String pid) throws IOException {
+        return !installed.containsKey(pid) || holds(pid, installed.get(pid));
     }
 
     /** Makes the reader of a configuration see a change, although no setting changes. */
@@ -66,12 +81,17 @@ final class Installer {
 
     /** The properties of a PID that somebody else has changed, with their new values; a form sends its defaults along. */
     Map<String, Object> foreignChanges(String pid) throws IOException {
+        Map<String, Object> changes = differences(pid, installed.getOrDefault(pid, Map.of()));
+        changes.keySet().removeIf(name -> Catalog.isDerived(pid, name));
+        return changes;
+    }
+
+    private Map<String, Object> differences(String pid, Map<String, Object> known) throws IOException {
         Map<String, Object> changes = new LinkedHashMap<>();
         Dictionary<String, Object> now = configuration(pid).getProperties();
         if (now == null) {
             return changes;
         }
-        Map<String, Object> known = installed.getOrDefault(pid, Map.of());
         for (var names = now.keys(); names.hasMoreElements(); ) {
             String name = names.nextElement();
             boolean ours = name.equals("service.pid") || name.equals("service.factoryPid") || name.startsWith("felix.");
@@ -83,38 +103,9 @@ final class Installer {
         return changes;
     }
 
-    /** From now on these values count as brought by us. */
-    void adopt(String pid, Map<String, Object> changes) {
-        Map<String, Object> merged = new LinkedHashMap<>(installed.getOrDefault(pid, Map.of()));
-        merged.putAll(changes);
-        installed.put(pid, merged);
-        publish();
-    }
-
-    /** Changes properties of a PID; a null value removes its property. */
-    void change(String pid, Map<String, Object> changes) throws IOException {
-        Map<String, Object> merged = new LinkedHashMap<>(installed.getOrDefault(pid, Map.of()));
-        merged.putAll(changes);
-        merged.values().removeIf(Objects::isNull);
-        install(Map.of(pid, merged), any -> true);
-        publish();
-    }
-
-    private void publish() {
-        snapshot = Map.copyOf(installed);
-    }
-
-    /** What is installed, as the same map until that changes; any thread. */
+    /** What is installed, as the same map until the next installation; any thread. */
     Map<String, Map<String, Object>> snapshot() {
-        return snapshot;
-    }
-
-    boolean knows(String pid) {
-        return installed.containsKey(pid);
-    }
-
-    void forget(String pid) {
-        installed.remove(pid);
+        return installed;
     }
 
     private static boolean equal(Map<String, Object> a, Map<String, Object> b) {

@@ -12,8 +12,11 @@ public interface NodeProperties {
     /** The keys that the plug-ins of this node declare. */
     PluginCatalog catalog();
 
-    /** Persists changes, then hands them to Config Admin; a null value removes its property. Blocks. */
-    void change(String pid, Map<String, Object> changes) throws IOException;
+    /** Persists changes, then hands them to Config Admin, as {@link ConfigStore#change} does. Blocks. */
+    void change(String pid, Map<String, ?> changes) throws IOException;
+
+    /** Throws the {@link IllegalArgumentException} with which {@link #change} would refuse the changes. Blocks. */
+    void check(String pid, Map<String, ?> changes) throws IOException;
 
     /** Blocks until the changes that Config Admin has reported so far are persisted and in {@link #properties}. */
     void flush() throws IOException;

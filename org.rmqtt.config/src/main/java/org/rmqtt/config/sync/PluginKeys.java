@@ -8,7 +8,6 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
-import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
@@ -32,21 +31,7 @@ public final class PluginKeys implements KeyCatalog {
     @Override
     public Object convert(String plugin, String name, Object value) {
         Section section = of(plugin);
-        if (section == null) {
-            return Section.plain(value);
-        }
-        DeclaredKey key = section.key(name);
-        if (key == null) {
-            String text = section.schema().expandsVariables()
-                    ? name + " is not a known key"
-                    : "unknown key " + name + " of " + plugin;
-            throw new IllegalArgumentException(
-                    text + Nearest.hint(name, section.schema().beside(name)));
-        }
-        if (!key.acts()) {
-            throw new IllegalArgumentException(name + " has no effect: " + key.whyIgnored());
-        }
-        return section.convert(key, value);
+        return section == null ? Section.plain(value) : section.convert(name, value);
     }
 
     @Override

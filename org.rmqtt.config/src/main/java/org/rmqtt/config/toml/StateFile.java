@@ -1,4 +1,4 @@
-package org.rmqtt.config.sync;
+package org.rmqtt.config.toml;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

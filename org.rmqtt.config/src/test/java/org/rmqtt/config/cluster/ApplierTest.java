@@ -48,12 +48,12 @@ class ApplierTest {
     @BeforeEach
     void restart() {
         applier = new Applier(directory);
-        applier.apply(scope, version, entries);
+        applier.apply(scope, version, entries, same -> same);
     }
 
     private void commit(String key, String value) {
         entries.put(key, new Entry(value, ++version, 1000));
-        applier.apply(scope, version, entries);
+        applier.apply(scope, version, entries, same -> same);
     }
 
     @Test
@@ -79,7 +79,7 @@ class ApplierTest {
     void aFileThatIsResetWhileTheNodeRunsIsAnEditByHand() {
         commit("a", "cluster");
         scope.values.put("a", "shipped");
-        applier.apply(scope, version, entries);
+        applier.apply(scope, version, entries, same -> same);
         restart();
         assertThat(scope.values).containsEntry("a", "shipped");
     }
@@ -92,7 +92,7 @@ class ApplierTest {
         assertThat(scope.values).isEqualTo(Map.of("a", "shipped", "b", "cluster"));
         assertThat(applier.failures()).isEqualTo(Map.of("test/a", "read-only"));
         scope.refused = "";
-        applier.apply(scope, version, entries);
+        applier.apply(scope, version, entries, same -> same);
         assertThat(scope.values).containsEntry("a", "cluster");
         assertThat(applier.failures()).isEmpty();
     }
@@ -101,7 +101,7 @@ class ApplierTest {
     void aChangeInThisNodesConsoleSurvivesAResetFile() {
         for (String value : new String[] {"first", "second"}) {
             scope.values.put("a", value);
-            applier.apply(scope, version, entries);
+            applier.apply(scope, version, entries, same -> same);
             commit("a", value);
         }
         scope.values.put("a", "shipped");

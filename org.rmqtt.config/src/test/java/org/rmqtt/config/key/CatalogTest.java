@@ -1,13 +1,10 @@
 package org.rmqtt.config.key;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rmqtt.api.config.DeclaredKey;
 
 class CatalogTest {
     @ParameterizedTest
@@ -25,12 +22,5 @@ class CatalogTest {
     @ValueSource(strings = {"", "tcp", "tcp.addr", "tcp..addr", ".external.addr", "tcp.external."})
     void whatLacksAPartIsNoListenerPath(String path) {
         assertThat(ListenerPath.of(path)).isEmpty();
-    }
-
-    @Test
-    void aNodeIdThatIsTooLargeIsNotBent() {
-        DeclaredKey id = Catalog.main().get("node").key("id");
-        assertThat(catchThrowable(() -> id.type().convert("4294967295")))
-                .hasMessage("it must be an integer from 1 to 2147483647");
     }
 }

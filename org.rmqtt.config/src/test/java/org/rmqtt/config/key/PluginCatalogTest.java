@@ -104,6 +104,7 @@ class PluginCatalogTest {
 
     private PluginCatalog bundle(String header) throws IOException {
         write(JAR, "rmqtt-mine", header);
+        TestCatalog.copyTo(folder);
         return PluginCatalog.inFolder(folder.toString(), null);
     }
 
@@ -113,8 +114,7 @@ class PluginCatalogTest {
         TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
         Map<String, List<TomlFile>> files =
                 Map.of("acme-fence", List.of(TomlFile.parse("f", String.join("\n", lines))));
-        return Loader.load(
-                new Sources(List.of(main), files, Map.of(), Map.of()), PluginCatalog.inFolder(null, folder.toString()));
+        return Loader.load(new Sources(List.of(main), files, Map.of(), Map.of()), TestCatalog.with(folder.toString()));
     }
 
     private Loaded load(Map<String, String> environment, String... lines) throws IOException {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.TestCatalog;
 import org.rmqtt.config.toml.TomlFile;
 
 class LoaderTest {
@@ -20,8 +20,7 @@ class LoaderTest {
 
     private Loaded load(String... lines) {
         TomlFile main = TomlFile.parse("rmqtt.toml", String.join("\n", lines));
-        return Loader.load(
-                new Sources(List.of(main), plugins, environment, Map.of()), PluginCatalog.inFolder(null, null));
+        return Loader.load(new Sources(List.of(main), plugins, environment, Map.of()), TestCatalog.with(null));
     }
 
     private static List<String> texts(Loaded loaded) {

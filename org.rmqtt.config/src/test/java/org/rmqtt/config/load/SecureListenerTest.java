@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.TestCatalog;
 import org.rmqtt.config.toml.TomlFile;
 
 /** A listener with TLS waits for its certificate, but one with half of it is a mistake that health is to show. */
@@ -18,8 +18,7 @@ class SecureListenerTest {
                 "rmqtt.toml",
                 "listener.tls.a.addr = \"127.0.0.1:1\"\nlistener.tls.a.cert = \"" + cert + "\"\nlistener.tls.a.key = \""
                         + key + "\"\n");
-        Loaded loaded = Loader.load(
-                new Sources(List.of(file), Map.of(), Map.of(), Map.of()), PluginCatalog.inFolder(null, null));
+        Loaded loaded = Loader.load(new Sources(List.of(file), Map.of(), Map.of(), Map.of()), TestCatalog.with(null));
 
         assertThat(loaded.isUsable()).isTrue();
         assertThat(loaded.properties().containsKey("org.rmqtt.transport.listener~tls.a"))

@@ -52,12 +52,12 @@ class EditWatchTest {
     void anEmptiedFileIsNoEditAndOthersStillAre() {
         for (String empty : new String[] {"", " \n\n", "\0\0\0\0", "# only a comment\n"}) {
             assertThat(looksUntilEdit(files(empty, "c = 3\n"))).as(empty).isZero();
-            assertThat(watch.isHeld(MAIN)).isTrue();
+            assertThat(watch.inForce()).isEqualTo(files(BEFORE, "c = 3\n"));
         }
         watch.look(files("", "c = 4\n"));
         assertThat(watch.look(files("", "c = 4\n"))).contains(files(BEFORE, "c = 4\n"));
         assertThat(looksUntilEdit(files("a = 2\n", "c = 4\n"))).isEqualTo(2);
-        assertThat(watch.isHeld(MAIN)).isFalse();
+        assertThat(watch.inForce()).isEqualTo(files("a = 2\n", "c = 4\n"));
     }
 
     @Test

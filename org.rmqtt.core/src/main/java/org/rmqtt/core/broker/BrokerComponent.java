@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import org.rmqtt.api.config.MoreKeys;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -47,7 +48,9 @@ public final class BrokerComponent {
 
     /** The settings of the node; RMQTT's section {@code node}. */
     @ObjectClassDefinition(name = "RMQTT node", description = "The identity of this node and its threading.")
-    @interface Config {
+    @MoreKeys(withoutEffect = {@MoreKeys.NoEffect(names = {"cookie"}, why = "RMQTT does not use it either"),
+@MoreKeys.NoEffect(names = {"busy.check_enable", "busy.update_interval", "busy.loadavg", "busy.cpuloadavg", "busy.handshaking"}, why = "overload is handled by listener limits, bounded queues and backpressure")})
+@interface Config {
         /** The node id. */
         @AttributeDefinition(
                 name = "Node id",

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import org.rmqtt.api.config.MoreKeys;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -30,7 +31,9 @@ public final class RetainerComponent {
     @ObjectClassDefinition(
             name = "RMQTT retained messages",
             description = "Limits and storage of retained messages. Changes take effect immediately.")
-    @interface Config {
+    @MoreKeys(withoutEffect = {@MoreKeys.NoEffect(names = {"batch_messages_limit"}, why = "messages are sent as fast as the client accepts them"),
+@MoreKeys.NoEffect(names = {"backend_timeout", "storage.sled.*", "storage.redis.*"}, why = "retained messages are persisted in the store of rmqtt-session-storage")})
+@interface Config {
         /** How many. */
         @AttributeDefinition(
                 name = "Maximum retained messages",

@@ -1,5 +1,7 @@
 package org.rmqtt.http.api;
 
+import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.http.api.endpoints.SettingsEndpoint;
 import jakarta.servlet.Servlet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -180,6 +182,7 @@ public final class HttpApi implements ConfigurationListener {
             @Reference BrokerRuntime runtime,
             @Reference PluginRegistry registry,
             @Reference ConfigurationAdmin configurations,
+            @Reference NodeConfig config,
             @Reference KeyCatalog keys,
             @Reference AccessControl control,
             Map<String, Object> properties) {
@@ -194,7 +197,7 @@ public final class HttpApi implements ConfigurationListener {
         history = new History(data.resolve("http-api-history"), settings.retention(), System::currentTimeMillis);
         replicas = new HistoryReplicas(data, () -> settings.retention(), System::currentTimeMillis);
         PluginActions plugins =
-                new PluginActions(registry, configurations, keys, () -> figuresOfPlugins, executor, tokens);
+                new PluginActions(registry, configurations, config, keys, () -> figuresOfPlugins, executor, tokens);
         NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(
                 runtime,
@@ -245,6 +248,7 @@ public final class HttpApi implements ConfigurationListener {
         new SessionSearch(queries, runtime, executor).addTo(all);
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new PluginForms(context, queries, keys, () -> metatypes).addTo(all);
+        new SettingsEndpoint(queries, config, executor).addTo(all);
         new BridgeTestEndpoint(context, runtime, plugins).addTo(all);
         new JarEndpoints(context, configurations, queries, data.resolve("http-api-jars")).addTo(all);
         new DiagnosticArchive(context, queries, configurations).addTo(all);

@@ -42,7 +42,7 @@ final class ConfigurationReference {
         this.interfaces = interfaces;
         this.plugins = plugins;
         unlisted = new TreeSet<>(interfaces.keySet());
-        unlisted.addAll(Catalog.main().keySet());
+        unlisted.addAll(plugins.main().keySet());
         for (int i = 0; i < template.size(); i++) {
             String line = template.get(i);
             if (line.startsWith(KEYS)) {
@@ -69,9 +69,9 @@ final class ConfigurationReference {
     }
 
     private void section(String name, List<String> notes) {
-        boolean isMain = Catalog.main().containsKey(name);
+        boolean isMain = plugins.main().containsKey(name);
         Section section =
-                isMain ? Catalog.main().get(name) : name.equals("listener") ? Catalog.listener() : plugins.of(name);
+                isMain ? plugins.main().get(name) : name.equals("listener") ? plugins.listener() : plugins.of(name);
         String pid = section == null ? KeyCatalog.pid(name) : section.pid();
         unlisted.removeAll(List.of(name, pid));
         ReferenceTable table = new ReferenceTable();

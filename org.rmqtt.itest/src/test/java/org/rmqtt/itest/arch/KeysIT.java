@@ -3,6 +3,7 @@ package org.rmqtt.itest.arch;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
@@ -108,9 +109,9 @@ class KeysIT {
 
     private static Known known(String pid) {
         if (pid.equals(Catalog.LISTENER_PID)) {
-            return new Known("", Catalog.listener());
+            return new Known("", PLUGINS.listener());
         }
-        return Catalog.main().entrySet().stream()
+        return PLUGINS.main().entrySet().stream()
                 .filter(entry -> entry.getValue().pid().equals(pid))
                 .map(entry -> new Known(entry.getKey() + ".", entry.getValue()))
                 .findFirst()
@@ -124,13 +125,13 @@ class KeysIT {
         INTERFACES.forEach((pid, type) -> {
             Section section = known(pid).section();
             assertThat(section)
-                    .as("the keys of %s, in Catalog or by the header RMQTT-Keys", pid)
+                    .as("the keys of %s, by the header RMQTT-Keys", pid)
                     .isNotNull();
             List<DeclaredKey> declared = DeclaredKey.of(type);
             for (DeclaredKey key : declared) {
                 DeclaredKey loaded = section.key(key.name());
                 ValueType takes = loaded == null ? null : loaded.type();
-                expect(pid, key.name(), "Catalog", key.type(), takes);
+                expect(pid, key.name(), "loader", key.type(), takes);
             }
             for (DeclaredKey key : section.keys()) {
                 boolean isDeclared =
@@ -139,6 +140,17 @@ class KeysIT {
             }
         });
         assertThat(differences).isEmpty();
+    }
+
+    @Test
+    void aNodeIdThatIsTooLargeIsRefused() {
+        assertThatThrownBy(() -> PLUGINS.main().get("node").key("id").convert("4294967295"))
+                .hasMessage("it must be an integer from 1 to 2147483647");
+    }
+
+    @Test
+    void noListenerKeyHasADotBecauseListenerNamesMay() {
+        assertThat(PLUGINS.listener().keys()).isNotEmpty().noneMatch(key -> key.name().contains("."));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package org.rmqtt.http.api.node;
 
+import org.rmqtt.api.config.NodeConfig;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -41,6 +42,7 @@ public final class PluginActions {
 
     private final PluginRegistry registry;
     private final ConfigurationAdmin configurations;
+    private final NodeConfig config;
     private final KeyCatalog keys;
     private final Supplier<List<PluginFigures>> figures;
     private final Executor executor;
@@ -49,6 +51,7 @@ public final class PluginActions {
     public PluginActions(
             PluginRegistry registry,
             ConfigurationAdmin configurations,
+            NodeConfig config,
             KeyCatalog keys,
             Supplier<List<PluginFigures>> figures,
             Executor executor,
@@ -56,6 +59,7 @@ public final class PluginActions {
         this.tokens = tokens;
         this.registry = registry;
         this.configurations = configurations;
+        this.config = config;
         this.keys = keys;
         this.figures = figures;
         this.executor = executor;
@@ -173,15 +177,18 @@ public final class PluginActions {
         return json;
     }
 
-    /** Gives a plug-in some other values; those that are not named stay, and so do secrets that are as they are shown. */
+    /** Gives a plug-in some other values; null removes a key. Those that are not named stay, and so do secrets that are as they are shown. */
     private void set(String plugin, JsonObject values) throws IOException {
-        Configuration configuration = configurations.getConfiguration(KeyCatalog.pid(plugin), "?");
-        Dictionary<String, Object> properties = propertiesOf(configuration);
-        Object token = merge(plugin, values, properties).get(Tokens.MAIN);
-        if (token != null && plugin.equals(ApiSettings.PLUGIN)) {
+        Map<String, Object> changes = changes(plugin, values);
+        Object token = plugin.equals(ApiSettings.PLUGIN) ? changes.remove(Tokens.MAIN) : null;
+        try {
+            config.configure(plugin, changes);
+        } catch (IllegalArgumentException e) {
+            throw ApiException.bad(e.getMessage());
+        }
+        if (token != null) {
             tokens.replaceMain(token.toString());
         }
-        configuration.update(properties);
     }
 
     /** The properties that {@link #set} would change, validated against this node's configuration. Blocks. */
@@ -203,7 +210,9 @@ public final class PluginActions {
         Map<String, Object> changes = new TreeMap<>();
         values.entrySet().forEach(entry -> {
             String key = entry.getKey();
-            if (!KeyCatalog.isSecret(key, properties.get(key)) || !HIDDEN.equals(entry.getValue())) {
+            if (entry.getValue().isJsonNull() && !(plugin.equals(ApiSettings.PLUGIN) && key.equals(Tokens.MAIN))) {
+                changes.put(key, null);
+            } else if (!KeyCatalog.isSecret(key, properties.get(key)) || !HIDDEN.equals(entry.getValue())) {
                 changes.put(key, property(plugin, key, entry.getValue()));
             }
         });
@@ -211,7 +220,9 @@ public final class PluginActions {
             unmask(rules, properties.get(RULES) instanceof String[] old ? old : new String[0]);
         }
         changes.forEach((key, value) -> {
-            if (!plugin.equals(ApiSettings.PLUGIN) || !key.equals(Tokens.MAIN)) {
+            if (value == null) {
+                properties.remove(key);
+            } else if (!plugin.equals(ApiSettings.PLUGIN) || !key.equals(Tokens.MAIN)) {
                 properties.put(key, value);
             }
         });

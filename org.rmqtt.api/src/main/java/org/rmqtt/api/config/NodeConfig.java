@@ -1,0 +1,38 @@
+package org.rmqtt.api.config;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** The configuration of this node. {@link ClusterConfig} changes that of all nodes. Thread-safe. */
+@ProviderType
+public interface NodeConfig {
+    /**
+     * The value that one source gives a key.
+     *
+     * @param text the value in TOML syntax with secrets masked; empty if the source removes the key
+     * @param source {@code default}, {@code file}, {@code environment}, {@code command line} or {@code run time}
+     * @param location a file and line, or the name of a variable; empty if the source has only one
+     */
+    record Value(String text, String source, String location) {}
+
+    /**
+     * A key with the value in force.
+     *
+     * @param plugin the plug-in whose key it is; empty for a key of {@code rmqtt.toml}
+     * @param overrides the values of other sources, the highest precedence first
+     */
+    record Setting(String plugin, String key, Value value, List<Value> overrides) {}
+
+    /** All keys of {@code rmqtt.toml} and of the configured plug-ins, sorted by plug-in and key. */
+    List<Setting> settings();
+
+    /**
+     * Persists and applies changes of a plug-in's keys, either all or none. A null value removes its key. Blocks.
+     *
+     * @throws IllegalArgumentException if the configuration would be invalid; the message says why
+     * @throws IOException if the changes cannot be persisted
+     */
+    void configure(String plugin, Map<String, ?> changes) throws IOException;
+}

@@ -1,0 +1,68 @@
+package org.rmqtt.auth.file;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.config.toml.StateFile;
+
+/**
+ * The changes to users that a read-only password file cannot hold. Each stays in force until the user's line in that file is
+ * edited. Not thread-safe; calls block.
+ */
+final class UserOverrides {
+    /** By user name: the digest of the hash in the password file, a space, and the new hash or nothing. */
+    private final StateFile file;
+
+    UserOverrides(Path path) {
+        file = new StateFile(path);
+    }
+
+    /** The users of the password file with the changes. Forgets the changes that an edit has replaced. */
+    Map<String, PasswordFile.User> over(Map<String, PasswordFile.User> configured) throws IOException {
+        Map<String, String> stored = file.read();
+        Map<String, PasswordFile.User> users = new HashMap<>(configured);
+        boolean isEdited = stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
+        // a file that is empty or missing for a moment must not bring deleted users back
+        if (isEdited && !configured.isEmpty()) {
+            file.write(stored);
+        }
+        stored.forEach((name, change) -> {
+            String hash = change.substring(base(configured, name).length());
+            if (hash.isEmpty()) {
+                users.remove(name);
+            } else {
+                users.put(name, new PasswordFile.User(hash, HashKind.of(hash)));
+            }
+        });
+        return users;
+    }
+
+    /** Sets hashes, or removes users for null. A change that the password file already has needs no override. */
+    void put(Map<String, String> hashes, Map<String, PasswordFile.User> configured) throws IOException {
+        Map<String, String> stored = file.read();
+        Map<String, String> next = new HashMap<>(stored);
+        hashes.forEach((name, hash) -> {
+            PasswordFile.User user = configured.get(name);
+            if (Objects.equals(hash, user == null ? null : user.hash())) {
+                next.remove(name);
+            } else {
+                next.put(name, base(configured, name) + Objects.requireNonNullElse(hash, ""));
+            }
+        });
+        if (!next.equals(stored)) {
+            file.write(next);
+        }
+    }
+
+    boolean isEmpty() throws IOException {
+        return file.read().isEmpty();
+    }
+
+    private static String base(Map<String, PasswordFile.User> configured, String name) {
+        PasswordFile.User user = configured.get(name);
+        return Canonical.digest(user == null ? null : user.hash()) + " ";
+    }
+}

@@ -1,0 +1,268 @@
+package org.rmqtt.config.sync;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.WholeFile;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.RuleLists;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Overrides;
+import org.rmqtt.config.load.Paths;
+import org.rmqtt.config.load.TablePath;
+import org.rmqtt.config.load.Value;
+import org.rmqtt.config.toml.FileText;
+import org.rmqtt.config.toml.TomlFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The sources of the configuration in force. A run-time change is written to its file if possible, and the rest of it becomes an
+ * override. Confined to one thread, except for {@link #loaded}.
+ */
+public final class ConfigStore {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigStore.class);
+
+    /** These keys are read before the overrides can be found. */
+    private static final Set<String> FILE_ONLY = Set.of("node.id", "plugins.dir");
+
+    private final ConfigFiles files;
+    private final PluginCatalog catalog;
+    private final Predicate<Path> isWritable;
+    private final EditWatch watch;
+    private Map<Path, FileText> texts;
+    private Map<String, String> persisted;
+    private volatile Loaded loaded;
+
+    /** A validated change; {@code file} is null if no file accepts any of it. */
+    private record Plan(@Nullable Path file, Map<Path, FileText> texts, Loaded loaded) {}
+
+    /**
+     * Reads all sources. The result may be {@linkplain Loaded#isUsable unusable}.
+     *
+     * @param isWritable a further condition for writing to a file
+     */
+    public ConfigStore(ConfigFiles files, Path dataDirectory, PluginCatalog catalog, Predicate<Path> isWritable)
+            throws IOException {
+        this.files = files;
+        this.catalog = catalog;
+        this.isWritable = isWritable;
+        LegacyOverrides.migrate(files, dataDirectory, catalog);
+        texts = files.texts();
+        watch = new EditWatch(files.main(), texts);
+        Overrides overrides = files.readOverrides();
+        persisted = overrides.encode();
+        loaded = Loader.load(files.sources(texts, overrides), catalog);
+        if (loaded.isUsable()) {
+            accept(texts, loaded);
+        }
+    }
+
+    /** The configuration in force. */
+    public Loaded loaded() {
+        return loaded;
+    }
+
+    EditWatch watch() {
+        return watch;
+    }
+
+    /** The configuration that edited files would give. Throws an {@link IllegalArgumentException} if one is not TOML. */
+    public Loaded resolve(Map<Path, FileText> edited) {
+        return Loader.load(files.sources(edited, loaded.overrides()), catalog);
+    }
+
+    /** Puts the result of {@link #resolve} in force. */
+    public void accept(Map<Path, FileText> edited, Loaded resolved) {
+        texts = edited;
+        loaded = resolved;
+        try {
+            persist(resolved.overrides());
+        } catch (IOException e) {
+            // the next start derives the same overrides from the stored ones
+            LOG.warn("Failed to write {}: {}", files.overridesFile().path(), e.toString());
+        }
+    }
+
+    private void persist(Overrides overrides) throws IOException {
+        Map<String, String> encoded = overrides.encode();
+        if (!encoded.equals(persisted)) {
+            files.overridesFile().write(encoded);
+            persisted = encoded;
+        }
+    }
+
+    /** Throws the {@link IllegalArgumentException} with which {@link #change} would refuse the changes. */
+    public void check(String pid, Map<String, ?> changes) {
+        plan(pid, convert(pid, changes), true);
+    }
+
+    /**
+     * Persists changes of a PID, either all or none; a null value removes its key.
+     *
+     * @throws IllegalArgumentException if the configuration would be invalid
+     */
+    public void change(String pid, Map<String, ?> requested) throws IOException {
+        Map<String, Object> changes = convert(pid, requested);
+        Plan plan = plan(pid, changes, true);
+        Path file = plan.file;
+        FileText before = file == null ? FileText.of("") : textOf(file, texts);
+        try {
+            replace(file, plan.texts);
+        } catch (IOException e) {
+            LOG.debug("Failed to write {}, which may be a mount point", file, e);
+            plan = plan(pid, changes, false);
+            file = null;
+        }
+        try {
+            persist(plan.loaded.overrides());
+        } catch (IOException e) {
+            replace(file, texts);
+            throw e;
+        }
+        if (file != null) {
+            watch.wrote(file, before, textOf(file, plan.texts));
+        }
+        texts = plan.texts;
+        loaded = plan.loaded;
+        Map<String, Object> overridden = overridesOf(pid);
+        for (Map.Entry<String, Object> change : changes.entrySet()) {
+            String path = place(pid, change.getKey()).path();
+            LOG.info(
+                    "Changed {} = {} at run time; persisted in {}",
+                    path,
+                    change.getValue() == null ? "(default)" : SettingsView.forLog(path, change.getValue()),
+                    file == null || overridden.containsKey(change.getKey())
+                            ? files.overridesFile().path()
+                            : file);
+        }
+    }
+
+    private static FileText textOf(Path file, Map<Path, FileText> texts) {
+        return texts.getOrDefault(file, FileText.of(""));
+    }
+
+    private static void replace(@Nullable Path file, Map<Path, FileText> texts) throws IOException {
+        if (file != null) {
+            WholeFile.write(file, textOf(file, texts).bytes());
+        }
+    }
+
+    private Paths.Place place(String pid, String property) {
+        return Paths.of(pid, property, catalog)
+                .orElseThrow(() -> new IllegalArgumentException(pid + " has no configuration file"));
+    }
+
+    private Map<String, Object> overridesOf(String pid) {
+        return loaded.overrides().values(Loaded.properties(loaded.configured())).getOrDefault(pid, Map.of());
+    }
+
+    private Map<String, Object> convert(String pid, Map<String, ?> changes) {
+        Map<String, Object> converted = new LinkedHashMap<>();
+        changes.forEach((property, value) -> {
+            Paths.Place place = place(pid, property);
+            converted.put(
+                    place.key() == null ? property : place.key().name(),
+                    value == null || place.section() == null
+                            ? value
+                            : place.section().convert(property, value));
+        });
+        return converted;
+    }
+
+    private Plan plan(String pid, Map<String, Object> changes, boolean triesFile) {
+        Map<Path, FileText> edited = new TreeMap<>(texts);
+        Path file = triesFile ? writeBack(pid, changes, edited) : null;
+        for (String property : changes.keySet()) {
+            Paths.Place place = place(pid, property);
+            if (place.plugin() == null
+                    && FILE_ONLY.contains(place.path())
+                    && (file == null || isShadowed(pid, property))) {
+                throw new IllegalArgumentException(
+                        place.path() + " cannot be overridden at run time; change it where it is set");
+            }
+        }
+        Map<String, Map<String, Value>> configured = file == null
+                ? loaded.configured()
+                : Loader.load(files.sources(edited, Overrides.NONE), catalog).configured();
+        Overrides overrides = loaded.overrides()
+                .with(pid, changes, Loaded.properties(configured).getOrDefault(pid, Map.of()));
+        Loaded next = Loader.load(files.sources(edited, overrides), catalog);
+        Optional<String> refusal = next.refusal(loaded);
+        if (refusal.isPresent()) {
+            throw new IllegalArgumentException(refusal.get());
+        }
+        return new Plan(file, edited, next);
+    }
+
+    /** Edits the text of the PID's file. Returns the file, or null if its text stays as it is. */
+    private @Nullable Path writeBack(String pid, Map<String, Object> changes, Map<Path, FileText> edited) {
+        Path target = changes.keySet().stream()
+                .findFirst()
+                .flatMap(property -> files.writable(place(pid, property).plugin()))
+                .filter(isWritable)
+                .orElse(null);
+        if (target == null) {
+            return null;
+        }
+        FileText before = textOf(target, texts);
+        Map<String, Object> overridden = overridesOf(pid);
+        try {
+            if (!ConfigFiles.readIfThere(target).equals(before)) {
+                // the tables of an edit that is not in force may have other indexes
+                return null;
+            }
+            TomlFile file = TomlFile.parse(target.toString(), before.text());
+            for (Map.Entry<String, Object> change : changes.entrySet()) {
+                Paths.Place place = place(pid, change.getKey());
+                Object value = change.getValue();
+                if (value == null) {
+                    file = file.without(place.path());
+                } else if (!KeyCatalog.isSecret(place.path(), value)
+                        && !isShadowed(pid, change.getKey())
+                        && !isInAddedTable(pid, change.getKey(), overridden)) {
+                    file = file.with(place.path(), forFile(place, value));
+                }
+            }
+            edited.put(target, before.with(file.text()));
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.debug("Failed to edit {}", target, e);
+        }
+        if (textOf(target, edited).equals(before)) {
+            edited.keySet().retainAll(texts.keySet());
+            return null;
+        }
+        return target;
+    }
+
+    private boolean isShadowed(String pid, String property) {
+        Value value = loaded.configured().getOrDefault(pid, Map.of()).get(property);
+        return value != null && value.source() != Value.Source.FILE;
+    }
+
+    /** Whether the key's table exists only as overrides. The file must not get a fragment of it. */
+    private boolean isInAddedTable(String pid, String property, Map<String, Object> overridden) {
+        Map<String, Value> configured = loaded.configured().getOrDefault(pid, Map.of());
+        return TablePath.of(property)
+                .filter(path -> TablePath.tables(overridden, path.list()).containsKey(path.index())
+                        && !TablePath.tables(configured, path.list()).containsKey(path.index()))
+                .isPresent();
+    }
+
+    private static Object forFile(Paths.Place place, Object value) {
+        return place.section() == null
+                ? value
+                : place.section()
+                        .ruleList(place.path())
+                        .<Object>map(key -> RuleLists.forFile(key, value))
+                        .orElse(value);
+    }
+}

@@ -1,0 +1,103 @@
+package org.rmqtt.config.sync;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.DeclaredKey;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NodeConfig;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.Paths;
+import org.rmqtt.config.load.Value;
+import org.rmqtt.config.toml.TomlLiteral;
+
+/** Shows each key with its value, its source and the values that it overrides. Secrets are masked. */
+final class SettingsView {
+    private static final String MASK = "***";
+
+    private SettingsView() {}
+
+    static List<NodeConfig.Setting> of(Loaded loaded, PluginCatalog catalog) {
+        Set<String> pids = new TreeSet<>(loaded.values().keySet());
+        catalog.main().values().forEach(section -> pids.add(section.pid()));
+        pids.remove("");
+        Map<String, Map<String, Object>> overrides = loaded.overrides().values(Loaded.properties(loaded.configured()));
+        List<NodeConfig.Setting> settings = new ArrayList<>();
+        for (String pid : pids) {
+            Map<String, Value> values = loaded.values().getOrDefault(pid, Map.of());
+            Map<String, Value> configured = loaded.configured().getOrDefault(pid, Map.of());
+            Set<String> properties = new TreeSet<>(values.keySet());
+            properties.addAll(configured.keySet());
+            Paths.of(pid, "", catalog).map(Paths.Place::section).ifPresent(section -> section.keys().stream()
+                    .filter(DeclaredKey::acts)
+                    .forEach(key -> properties.add(key.name())));
+            properties.removeIf(property -> Catalog.isDerived(pid, property) || property.startsWith("org."));
+            Map<String, Object> changed = overrides.getOrDefault(pid, Map.of());
+            for (String property : properties) {
+                boolean isRemoved = changed.containsKey(property) && changed.get(property) == null;
+                Value top =
+                        isRemoved || !values.containsKey(property) ? configured.get(property) : values.get(property);
+                List<Value> chain =
+                        Stream.iterate(top, Objects::nonNull, Value::overridden).toList();
+                Paths.of(pid, property, catalog).ifPresent(place -> add(place, isRemoved, chain, settings));
+            }
+        }
+        settings.sort(Comparator.comparing(NodeConfig.Setting::plugin).thenComparing(NodeConfig.Setting::key));
+        return settings;
+    }
+
+    private static void add(
+            Paths.Place place, boolean isRemoved, List<Value> chain, List<NodeConfig.Setting> settings) {
+        List<NodeConfig.Value> shown = new ArrayList<>();
+        if (isRemoved) {
+            shown.add(new NodeConfig.Value("", Value.Source.RUN_TIME.toString(), ""));
+        }
+        for (Value value : chain) {
+            boolean hasLocation = value.source() == Value.Source.FILE || value.source() == Value.Source.ENVIRONMENT;
+            shown.add(new NodeConfig.Value(
+                    literal(place.path(), value.value()),
+                    value.source().toString(),
+                    hasLocation ? value.location().replaceFirst("^environment variable ", "") : ""));
+        }
+        Object absent = place.key() == null ? null : place.key().absent();
+        if (absent != null && chain.stream().noneMatch(value -> value.source() == Value.Source.DEFAULT)) {
+            shown.add(new NodeConfig.Value(literal(place.path(), absent), Value.Source.DEFAULT.toString(), ""));
+        }
+        if (!shown.isEmpty()) {
+            settings.add(new NodeConfig.Setting(
+                    Objects.requireNonNullElse(place.plugin(), ""),
+                    place.path(),
+                    shown.get(0),
+                    List.copyOf(shown.subList(1, shown.size()))));
+        }
+    }
+
+    private static String literal(String path, Object value) {
+        if (KeyCatalog.isSecret(path, value) && !value.equals("")) {
+            return MASK;
+        }
+        // masked before they are quoted, since escapes would hide a password from the mask
+        return TomlLiteral.of(
+                value instanceof Object[] items
+                        ? Stream.of(items).map(SettingsView::masked).toList()
+                        : value instanceof String ? masked(value) : value);
+    }
+
+    static String forLog(String path, Object value) {
+        return KeyCatalog.isSecret(path, value)
+                ? MASK
+                : masked(value instanceof Object[] items ? Arrays.toString(items) : value);
+    }
+
+    private static String masked(Object value) {
+        return KeyCatalog.withoutUrlSecrets(KeyCatalog.masked(value.toString()));
+    }
+}

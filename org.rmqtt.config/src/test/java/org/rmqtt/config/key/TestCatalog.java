@@ -1,0 +1,113 @@
+package org.rmqtt.config.key;
+
+import java.nio.file.StandardCopyOption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.jar.Attributes;
+import java.util.jar.JarOutputStream;
+import java.util.jar.Manifest;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.Takes;
+
+/** A bundle that declares a few keys in place of the core, which is built after this module. */
+public final class TestCatalog {
+    private static final String JAR = "org.rmqtt.core-1.jar";
+    private static final Path BUNDLES = write();
+
+    private TestCatalog() {}
+
+    @MoreKeys(withoutEffect = @MoreKeys.NoEffect(names = "cookie", why = "it is unused"))
+    @interface Node {
+        @Takes(from = "1", to = "2147483647")
+        int id() default 1;
+
+        @Takes(words = {"auto", "epoll"})
+        String io() default "auto";
+    }
+
+    @interface Log {
+        String level() default "info";
+
+        String to() default "console";
+    }
+
+    @interface Mqtt {
+        @Takes(from = "0")
+        int max__sessions() default 0;
+    }
+
+    @interface Plugins {
+        String dir() default "plugins/";
+
+        String[] default__startups() default {};
+
+        String[] disabled__default__startups() default {};
+    }
+
+    @interface Listener {
+        @Takes(Takes.Form.ADDRESS)
+        String addr() default "";
+
+        boolean enable() default true;
+
+        boolean tcp__keepalive() default true;
+
+        boolean allow__anonymous() default false;
+
+        String cert() default "";
+
+        String key() default "";
+
+        String key__password() default "";
+
+        @Takes(from = "1", to = "65535")
+        int max__inflight() default 16;
+
+        @Takes(from = "0")
+        int max__mqueue__len() default 1000;
+    }
+
+    @interface Retainer {
+        @Takes(from = "0")
+        int max__retained__messages() default 0;
+    }
+
+    /** The catalog with these keys, and with those in a plug-in directory. */
+    public static PluginCatalog with(@Nullable String pluginsDir) {
+        return PluginCatalog.inFolder(BUNDLES.toString(), pluginsDir);
+    }
+
+    /** Adds the bundle to a directory of shipped bundles. */
+    static void copyTo(Path directory) throws IOException {
+        Files.copy(BUNDLES.resolve(JAR), directory.resolve(JAR), StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    private static Path write() {
+        Manifest manifest = new Manifest();
+        manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+        manifest.getMainAttributes()
+                .putValue(
+                        MoreKeys.HEADER,
+                        String.join(
+                                ",",
+                                "rmqtt-node=" + Node.class.getName() + ";section=node",
+                                "rmqtt-log=" + Log.class.getName() + ";section=log",
+                                "rmqtt-mqtt=" + Mqtt.class.getName() + ";section=mqtt",
+                                "rmqtt-plugins=" + Plugins.class.getName() + ";section=plugins",
+                                "rmqtt-transport-listener=" + Listener.class.getName() + ";section=listener",
+                                "rmqtt-retainer=" + Retainer.class.getName()));
+        try {
+            Path directory = Files.createTempDirectory("bundles");
+            Path jar = directory.resolve(JAR);
+            directory.toFile().deleteOnExit();
+            jar.toFile().deleteOnExit();
+            new JarOutputStream(Files.newOutputStream(jar), manifest).close();
+            return directory;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

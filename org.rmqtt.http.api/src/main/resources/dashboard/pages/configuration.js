@@ -1,0 +1,27 @@
+// Each configuration key of a node, with its source and the values that it overrides.
+import { caller, get } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { choice, field, search } from "/dashboard/forms.js";
+import { keyed, long, table } from "/dashboard/views.js";
+import { t } from "/dashboard/words.js";
+
+const shown = ({ value }) => el("div", { class: "code" }, value === "" ? t("not set") : long(value));
+const source = (each) => [each.source, each.location && el("div", { class: "soft" }, long(each.location))];
+
+export async function configuration(query) {
+  const node = query.node || String(caller.node_id);
+  const [nodes, settings] = await Promise.all([get("/plugins"), get(`/nodes/${encodeURIComponent(node)}/config`)]);
+  const matches = ({ plugin, key }) => `${plugin} ${key}`.includes(query.key ?? "");
+  const row = (each) =>
+    keyed(`${each.plugin} ${each.key}`, [
+      `${each.plugin || "rmqtt"}.toml`,
+      each.key,
+      shown(each),
+      source(each),
+      each.overrides.map((other) => [shown(other), source(other)]),
+    ]);
+  return [
+    search("configuration", query, [choice("node", "Node", nodes.map((each) => String(each.node)), node), field("key", "Key", { value: query.key })]),
+    table(["File", "Key", "Value", "Source", "Overrides"], settings.filter(matches).map(row)),
+  ];
+}
