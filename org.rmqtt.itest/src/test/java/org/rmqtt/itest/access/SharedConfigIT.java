@@ -214,6 +214,10 @@ class SharedConfigIT {
                     .click("//button[.='Roll back']")
                     .click("//dialog//button[.='Roll back']");
             api(3).await("/plugins/3/" + SYS, answer -> answer.text().contains("STOPPED"));
+            browser.await("!document.querySelector('dialog')")
+                    .click("//nav//a[.='Configuration']")
+                    .awaitText("plugins.default_startups")
+                    .picture("configuration");
         }
     }
 

@@ -148,12 +148,18 @@ class ThirdPartySettingsIT {
 
             Console console = Console.of(broker);
             console.configure(PID, "max_radius", "101");
-            broker.awaitLine(line -> line.contains("Invalid value is not persisted: max_radius = 101"));
+            broker.awaitLine(line -> line.contains("rejected; restoring its previous values: max_radius = 101"));
+            api.await(CONFIG, answer -> answer.text().contains("\"max_radius\":50"));
             console.configure(PID, "max_radius", "80");
             broker.awaitLine(line -> line.contains("max_radius = 80 at run time; persisted in"));
             assertThat(broker.config().resolveSibling("plugins/" + PLUGIN + ".toml"))
                     .content()
                     .contains("max_radius = 80", "radius = 7");
+            assertThat(api.get("/nodes/1/config").text())
+                    .contains("\"key\":\"max_radius\",\"value\":\"80\",\"source\":\"file\"");
+
+            assertThat(api.call("PUT", CONFIG, "{\"max_radius\":null}").status()).isEqualTo(200);
+            assertThat(api.get(CONFIG).text()).doesNotContain("max_radius");
         }
     }
 }

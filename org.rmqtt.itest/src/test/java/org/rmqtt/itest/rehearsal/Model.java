@@ -2,6 +2,7 @@ package org.rmqtt.itest.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -32,6 +33,8 @@ final class Model {
     final Map<Key, String> settings = new HashMap<>();
     /** Whether each user that was ever added still exists. */
     final Map<String, Boolean> users = new TreeMap<>();
+    /** Whether each plug-in that was ever started at run time still runs. */
+    final Map<String, Boolean> plugins = new TreeMap<>();
 
     private final Site site;
     private final Fleet fleet;
@@ -106,6 +109,23 @@ final class Model {
                     .isNotNull()
                     .extracting(JsonElement::getAsString)
                     .isEqualTo(setting.getValue());
+        }
+        for (Map.Entry<String, Boolean> plugin : plugins.entrySet()) {
+            assertThat(node.call("GET", "/plugins/" + node.id() + "/" + plugin.getKey(), null)
+                            .object()
+                            .get("active")
+                            .getAsBoolean())
+                    .as(plugin.getKey() + " runs")
+                    .isEqualTo(plugin.getValue());
+        }
+        if (node.isUpToDate()) {
+            List<JsonObject> rows = node.rows("/nodes/" + node.id() + "/config");
+            assertThat(rows.toString()).doesNotContain(Production.MARKER);
+            assertThat(rows.stream()
+                            .collect(Collectors.toMap(
+                                    row -> new Key(row.get("plugin").getAsString(), row.get("key").getAsString()),
+                                    row -> row.get("value").getAsString().replace("\"", ""))))
+                    .containsAllEntriesOf(expected);
         }
     }
 

@@ -59,6 +59,9 @@ final class SettingSteps {
     static void byApiThenFile(Stage stage) throws Exception {
         byApi(stage);
         edit(stage, INTERVAL, nextInterval(stage));
+        stage.model().check(stage.anyNode());
+        // a node with a new disk applies the cluster's value, because it cannot know that its file is newer
+        byApi(stage);
     }
 
     private static void edit(Stage stage, Model.Key key, Object value) throws Exception {
@@ -97,6 +100,12 @@ final class SettingSteps {
         } else {
             stage.anyNode().call("DELETE", "/users?username=" + user, null);
         }
+    }
+
+    /** Starts or stops a plug-in on all nodes. The containers have their list of plug-ins in the environment. */
+    static void togglePlugin(Stage stage) throws Exception {
+        boolean isToRun = stage.model().plugins.merge("rmqtt-topic-rewrite", true, Boolean::logicalXor);
+        stage.anyNode().call("PUT", "/plugins/all/rmqtt-topic-rewrite/" + (isToRun ? "load" : "unload"), null);
     }
 
     /** Adds a second bridge, or disables it. */

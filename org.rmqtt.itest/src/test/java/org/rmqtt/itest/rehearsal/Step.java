@@ -18,11 +18,11 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("set-by-api", 4, any -> true, false, SettingSteps::byApi),
             new Step("set-by-shell", 3, Deployment::isCluster, false, SettingSteps::byShell),
             new Step("set-by-console", 4, any -> true, false, SettingSteps::byConsole),
-            // fails with a read-only configuration directory, where the saved value hides the edit
-            new Step("set-by-api-then-file", 0, any -> true, true, SettingSteps::byApiThenFile),
+            new Step("set-by-api-then-file", 1, any -> true, true, SettingSteps::byApiThenFile),
             new Step("roll-back", 3, Deployment::isCluster, false, SettingSteps::rollBack),
             new Step("sighup", 4, any -> true, false, SettingSteps::reload),
             new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
+            new Step("toggle-plugin", 3, any -> true, false, SettingSteps::togglePlugin),
             new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
