@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "العقدة مضبوطة في الإعدادات، وستنضم عند تشغيلها.",
   "The node is up": "العقدة تعمل",
   "The node that serves this page is unreachable.": "يتعذر الوصول إلى العقدة التي تقدّم هذه الصفحة.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "الجلسات والرسائل المخزَّنة للعقدة {0}، وحالة العنقود. تحتوي النسخة على حمولات: احفظها في مكان آمن.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "الجلسات والرسائل المخزَّنة للعقدة {0}، وحالة العنقود. تحتوي النسخة على حمولات وأسرار: احفظها في مكان آمن.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "تغيّرت القواعد منذ أن بدأت التحرير. تجاهل تغييراتك وأعد التحرير.",
   "The topic is rewritten to {0}.": "تُعاد كتابة الموضوع إلى {0}.",
   "The tree is truncated: more topics exist.": "الشجرة مقتطعة: توجد مواضيع أخرى.",

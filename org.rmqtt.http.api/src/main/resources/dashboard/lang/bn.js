@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "নোডটি কনফিগার হয়েছে, চালু হলে যোগ দেবে।",
   "The node is up": "নোড চালু আছে",
   "The node that serves this page is unreachable.": "যে নোড এই পেজ সরবরাহ করে, সেটি নাগালের বাইরে।",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "নোড {0}-এর সংরক্ষিত সেশন ও মেসেজ, এবং ক্লাস্টারের অবস্থা। এতে পেলোড আছে: নিরাপদে রাখুন।",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "নোড {0}-এর সংরক্ষিত সেশন ও মেসেজ, এবং ক্লাস্টারের অবস্থা। এতে পেলোড ও সিক্রেট আছে: নিরাপদে রাখুন।",
   "The rules have changed since you began editing. Discard your changes and edit again.": "আপনি সম্পাদনা শুরু করার পর নিয়ম বদলে গেছে। আপনার পরিবর্তন বাদ দিয়ে আবার সম্পাদনা করুন।",
   "The topic is rewritten to {0}.": "টপিকটি রিরাইট করে {0} করা হয়।",
   "The tree is truncated: more topics exist.": "ট্রি আংশিক দেখানো হয়েছে: আরও টপিক আছে।",

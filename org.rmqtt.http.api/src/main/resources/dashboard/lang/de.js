@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "Der Knoten ist konfiguriert und tritt beim Start bei.",
   "The node is up": "Der Knoten läuft",
   "The node that serves this page is unreachable.": "Der Knoten, der diese Seite ausliefert, ist nicht erreichbar.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "Die persistierten Sessions und Nachrichten von Knoten {0} sowie der Cluster-Zustand. Das Backup enthält Payloads: Bewahren Sie es sicher auf.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "Die persistierten Sessions und Nachrichten von Knoten {0} sowie der Cluster-Zustand. Das Backup enthält Payloads und Secrets: Bewahren Sie es sicher auf.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "Die Regeln wurden seit Beginn Ihrer Bearbeitung geändert. Verwerfen Sie Ihre Änderungen und bearbeiten Sie die Regeln erneut.",
   "The topic is rewritten to {0}.": "Das Topic wird zu {0} umgeschrieben.",
   "The tree is truncated: more topics exist.": "Der Baum ist gekürzt: Es gibt weitere Topics.",

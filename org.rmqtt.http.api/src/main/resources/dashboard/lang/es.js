@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "El nodo está configurado y se unirá cuando se inicie.",
   "The node is up": "El nodo está activo",
   "The node that serves this page is unreachable.": "El nodo que sirve esta página está inaccesible.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "Las sesiones y los mensajes persistidos del nodo {0}, y el estado del clúster. Contiene payloads: guárdela en un lugar seguro.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "Las sesiones y los mensajes persistidos del nodo {0}, y el estado del clúster. Contiene payloads y secretos: guárdela en un lugar seguro.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "Las reglas han cambiado desde que empezó a editarlas. Descarte sus cambios y vuelva a editarlas.",
   "The topic is rewritten to {0}.": "El tema se reescribe como {0}.",
   "The tree is truncated: more topics exist.": "El árbol está truncado: hay más temas.",

@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "Le nœud est configuré et rejoindra le cluster à son démarrage.",
   "The node is up": "Le nœud est opérationnel",
   "The node that serves this page is unreachable.": "Le nœud qui sert cette page est injoignable.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "Les sessions et messages persistés du nœud {0}, ainsi que l'état du cluster. La sauvegarde contient des payloads : conservez-la en lieu sûr.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "Les sessions et messages persistés du nœud {0}, ainsi que l'état du cluster. La sauvegarde contient des payloads et des secrets : conservez-la en lieu sûr.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "Les règles ont changé depuis que vous avez commencé à les modifier. Abandonnez vos modifications et recommencez.",
   "The topic is rewritten to {0}.": "Le topic est réécrit en {0}.",
   "The tree is truncated: more topics exist.": "L'arborescence est tronquée : il existe d'autres topics.",

@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "नोड कॉन्फ़िगर हो गया है और शुरू होने पर शामिल हो जाएगा।",
   "The node is up": "नोड चालू है",
   "The node that serves this page is unreachable.": "यह पेज देने वाला नोड पहुँच से बाहर है।",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "नोड {0} के संग्रहीत सेशन और संदेश, और क्लस्टर की स्थिति। इसमें पेलोड हैं: इसे सुरक्षित रखें।",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "नोड {0} के संग्रहीत सेशन और संदेश, और क्लस्टर की स्थिति। इसमें पेलोड और सीक्रेट हैं: इसे सुरक्षित रखें।",
   "The rules have changed since you began editing. Discard your changes and edit again.": "आपके संपादन शुरू करने के बाद नियम बदल गए हैं। अपने बदलाव छोड़ें और फिर से संपादित करें।",
   "The topic is rewritten to {0}.": "टॉपिक को {0} में रीराइट किया जाता है।",
   "The tree is truncated: more topics exist.": "ट्री अधूरा दिखाया गया है: और भी टॉपिक हैं।",

@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "Il nodo è configurato ed entrerà nel cluster all'avvio.",
   "The node is up": "Il nodo è attivo",
   "The node that serves this page is unreachable.": "Il nodo che serve questa pagina non è raggiungibile.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "Le sessioni e i messaggi persistenti del nodo {0} e lo stato del cluster. Il backup contiene payload: conservalo in modo sicuro.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "Le sessioni e i messaggi persistenti del nodo {0} e lo stato del cluster. Il backup contiene payload e segreti: conservalo in modo sicuro.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "Le regole sono cambiate da quando hai iniziato a modificarle. Scarta le tue modifiche e ricomincia.",
   "The topic is rewritten to {0}.": "Il topic viene riscritto in {0}.",
   "The tree is truncated: more topics exist.": "L'albero è troncato: esistono altri topic.",

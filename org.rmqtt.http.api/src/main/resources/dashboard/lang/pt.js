@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "O nó está configurado e entrará no cluster quando for iniciado.",
   "The node is up": "O nó está ativo",
   "The node that serves this page is unreachable.": "O nó que serve esta página está inacessível.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "As sessões e mensagens persistidas do nó {0} e o estado do cluster. Contém payloads: guarde-o em local seguro.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "As sessões e mensagens persistidas do nó {0} e o estado do cluster. Contém payloads e segredos: guarde-o em local seguro.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "As regras mudaram desde que você começou a editar. Descarte suas alterações e edite novamente.",
   "The topic is rewritten to {0}.": "O tópico é reescrito como {0}.",
   "The tree is truncated: more topics exist.": "A árvore está truncada: há mais tópicos.",

@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "Узел настроен и войдёт в кластер при запуске.",
   "The node is up": "Узел работает",
   "The node that serves this page is unreachable.": "Узел, обслуживающий эту страницу, недоступен.",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "Сохранённые сессии и сообщения узла {0}, а также состояние кластера. Копия содержит полезную нагрузку сообщений: храните её в защищённом месте.",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "Сохранённые сессии и сообщения узла {0}, а также состояние кластера. Копия содержит полезную нагрузку сообщений и секреты: храните её в защищённом месте.",
   "The rules have changed since you began editing. Discard your changes and edit again.": "Правила изменились после начала редактирования. Отмените свои изменения и внесите их заново.",
   "The topic is rewritten to {0}.": "Топик заменяется на {0}.",
   "The tree is truncated: more topics exist.": "Дерево показано не полностью: есть и другие топики.",

@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "節點已設定完成，啟動後即會加入。",
   "The node is up": "節點運作中",
   "The node that serves this page is unreachable.": "無法連線至提供此頁面的節點。",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "節點 {0} 已持久化的工作階段與訊息，以及叢集狀態。內含酬載，請妥善保管。",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "節點 {0} 已持久化的工作階段與訊息，以及叢集狀態。內含酬載與密鑰，請妥善保管。",
   "The rules have changed since you began editing. Discard your changes and edit again.": "規則在您開始編輯後已有變動。請捨棄您的變更並重新編輯。",
   "The topic is rewritten to {0}.": "主題會改寫為 {0}。",
   "The tree is truncated: more topics exist.": "主題樹已截斷：還有更多主題。",

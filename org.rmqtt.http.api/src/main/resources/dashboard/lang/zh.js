@@ -317,7 +317,7 @@ export const ui = {
   "The node is configured, and joins when it starts.": "已登记，启动后即加入。",
   "The node is up": "节点运行中",
   "The node that serves this page is unreachable.": "本页所在的节点没有响应。",
-  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.": "节点 {0} 存储的会话、消息及其集群状态。其中含有消息内容，请妥善保管。",
+  "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.": "节点 {0} 存储的会话、消息及其集群状态。其中含有消息内容和密钥，请妥善保管。",
   "The rules have changed since you began editing. Discard your changes and edit again.": "开始编辑后规则已被修改。请放弃更改后重新编辑。",
   "The topic is rewritten to {0}.": "主题被重写为 {0}。",
   "The tree is truncated: more topics exist.": "主题树未显示全部内容。",

@@ -10,7 +10,7 @@ const offer = (title, text, path, name) =>
 export const downloads = () => [
   offer(
     "Backup",
-    "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads: store it securely.",
+    "The persisted sessions and messages of node {0}, and the cluster state. It contains payloads and secrets: store it securely.",
     "/backup",
     `rmqtt-backup-node-${caller.node_id}.zip`,
   ),

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Collections;
+import java.util.List;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +52,11 @@ class DataFolderIT {
         assertThat(broker.output())
                 .contains("state machine starts from the snapshot")
                 .doesNotContain("ERROR");
+        for (String restricted : List.of("data", "data/felix-cache", "data/raft", "data/raft/log")) {
+            assertThat(Files.getPosixFilePermissions(directory.resolve(restricted)))
+                    .as(restricted)
+                    .isEqualTo(PosixFilePermissions.fromString("rwx------"));
+        }
         assertThat(new Api(broker).get("/cluster").text()).contains(clusterId);
         assertThat(new Console(broker, password).get("/status-rmqtt-routes.txt").body())
                 .contains("in-snapshot", "in-log");

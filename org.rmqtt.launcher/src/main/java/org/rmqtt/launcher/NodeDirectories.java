@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.rmqtt.config.toml.FileText;
 import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.launcher.file.OwnerOnly;
 
 /**
  * The files and folders of a node.
@@ -118,6 +119,11 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
 
     void prepare() throws IOException {
         Files.createDirectories(dataDir);
+        if (!OwnerOnly.restrictDirectory(dataDir)) {
+            // rules that were changed at run time have passwords, and so has the log of the first start
+            OwnerOnly.restrictDirectory(dataDir.resolve("config"));
+            OwnerOnly.restrictDirectory(dataDir.resolve("log"));
+        }
         if (!Files.isWritable(dataDir)) {
             throw new IOException("the data directory " + dataDir + " is not writable");
         }

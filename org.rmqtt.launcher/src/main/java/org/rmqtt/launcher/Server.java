@@ -19,6 +19,7 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
+import org.rmqtt.launcher.file.OwnerOnly;
 import org.rmqtt.launcher.startup.Preloader;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -62,6 +63,8 @@ final class Server implements AutoCloseable {
     void start(Path bundles) throws BundleException, InvalidSyntaxException, IOException {
         Preloader.begin("rmqtt-signals", new ReloadSignal(framework)::install);
         framework.init();
+        // init has recreated the cache, in which Config Admin will store every setting
+        OwnerOnly.restrictDirectory(cache);
         BundleContext context = framework.getBundleContext();
         installation = new Installation(context, bundles);
         installation.installFirst();

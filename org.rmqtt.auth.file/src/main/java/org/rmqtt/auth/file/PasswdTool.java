@@ -34,6 +34,9 @@ public final class PasswdTool {
             } else {
                 throw new IllegalArgumentException(file.path() + " has no user " + user);
             }
+            ServiceOwner.transfer(file.path(), ServiceOwner.DEFAULT_USER)
+                    .ifPresent(owner -> out.println("Changed the owner of " + file.path() + " to " + owner
+                            + ", so that the broker can read it"));
             return 0;
         } catch (IOException e) {
             err.println("rmqttd: " + file.describe(e));

@@ -3,7 +3,9 @@ package org.rmqtt.itest.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -70,7 +72,9 @@ class DisasterIT {
             Client lost = Client.durable("lost", nodes.port(1));
             lost.subscribe("lost/#", 1);
             lost.disconnect();
-            untilItSays("written to " + backup, "backup", backup);
+            untilItSays("the backup contains the secrets", "backup", backup);
+            assertThat(Files.getPosixFilePermissions(Path.of(backup)))
+                    .isEqualTo(PosixFilePermissions.fromString("rw-------"));
             Client.clean("lost", nodes.port(1)).close();
             nodes.mark(1);
             untilItSays("is now the only member of cluster", "restore", backup);

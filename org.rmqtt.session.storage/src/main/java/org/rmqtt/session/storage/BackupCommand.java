@@ -14,6 +14,9 @@ import org.rmqtt.session.storage.disk.DiskJournal;
 
 /** The command {@code backup} of the shell. */
 public final class BackupCommand {
+    /** Follows the result of a backup or an export. */
+    public static final String NOTICE = "it contains user names and message payloads: store it securely";
+
     private static final long MOST_MINUTES = 60;
 
     private final DiskJournal journal;
@@ -46,7 +49,7 @@ public final class BackupCommand {
         Path target = Path.of(folder).toAbsolutePath().normalize();
         try {
             long bytes = into(target).toCompletableFuture().get(MOST_MINUTES, TimeUnit.MINUTES);
-            return target + ": " + bytes + " bytes";
+            return target + ": " + bytes + " bytes; " + NOTICE;
         } catch (ExecutionException e) {
             throw new IllegalStateException(e.getCause().getMessage(), e.getCause());
         }

@@ -178,7 +178,8 @@ final class OperatorRequests {
         }
         long index = server.copySnapshot(target);
         return Optional.of("backup of the state at log entry " + index + " written to " + target + ", its checksum to "
-                + target + ".md5; keep both files together");
+                + target + ".md5; keep both files together, and store them securely: the backup contains the secrets"
+                + " of the cluster configuration");
     }
 
     private String recover() throws IOException {

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -17,6 +18,7 @@ import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.disk.Folders;
 import org.rmqtt.cluster.raft.snapshot.SnapshotFile;
+import org.rmqtt.launcher.file.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,6 +33,11 @@ public final class GroupFolder {
 
     static Path logs(Path storage) {
         return storage.resolve("log");
+    }
+
+    /** Logs and snapshots contain the secrets of the cluster configuration. The storage directory may belong to another user. */
+    static void restrict(Path storage) {
+        List.of(storage, logs(storage), storage.resolve("former")).forEach(OwnerOnly::restrictDirectory);
     }
 
     /**
@@ -83,8 +90,7 @@ public final class GroupFolder {
     private static Path begin(Path storage, UUID cluster) throws IOException {
         Path made = storage.resolve(cluster + ".new");
         Folders.delete(made);
-        Files.createDirectories(made);
-        return made;
+        return OwnerOnly.createDirectory(made);
     }
 
     private static void finish(Path storage, Path made, UUID cluster) throws IOException {
@@ -107,7 +113,7 @@ public final class GroupFolder {
                 if (Files.isDirectory(folder) && (cluster == null || !folder.endsWith(cluster.toString()))) {
                     Path aside = storage.resolve("former").resolve(folder.getFileName());
                     Folders.delete(aside);
-                    Files.createDirectories(aside.getParent());
+                    OwnerOnly.createDirectory(aside.getParent());
                     Files.move(folder, aside);
                     LOG.warn("Moved the Raft log of a cluster that this node no longer belongs to aside to {}", aside);
                 }

@@ -96,6 +96,7 @@ public final class RaftNode implements AutoCloseable {
         Path folder = GroupFolder.logs(settings.storage());
         GroupFolder.putOthersAside(settings.storage(), identity.cluster());
         Directories.createDurably(folder);
+        GroupFolder.restrict(settings.storage());
         machine = new LogStateMachine(
                 replica,
                 () -> Compression.valueOf(compression.get().toUpperCase(Locale.ROOT)),

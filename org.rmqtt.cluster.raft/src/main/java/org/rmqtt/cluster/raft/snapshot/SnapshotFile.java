@@ -12,7 +12,6 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.security.MessageDigest;
 import java.util.Set;
 import java.util.TreeSet;
@@ -21,6 +20,7 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.rmqtt.api.cluster.NewerReleaseException;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.disk.Disk;
+import org.rmqtt.launcher.file.OwnerOnly;
 
 /**
  * One snapshot on disk: {@code RMQS}, a format version, the name of the compression, then the compressed stream. Ratis'
@@ -68,14 +68,16 @@ public final class SnapshotFile {
     }
 
     /**
-     * Copies one with its check sum.
+     * Copies one with its check sum. Only its owner can read the copy.
      *
      * @throws IOException also if the sum is wrong
      */
     public static void copy(Path file, Path target) throws IOException {
         MD5Hash sum = check(file);
         Path temporary = target.resolveSibling(target.getFileName() + ".tmp");
-        Files.copy(file, temporary, StandardCopyOption.REPLACE_EXISTING);
+        try (OutputStream out = Files.newOutputStream(OwnerOnly.createFile(temporary))) {
+            Files.copy(file, out);
+        }
         finish(Disk.REAL, temporary, target, sum);
     }
 

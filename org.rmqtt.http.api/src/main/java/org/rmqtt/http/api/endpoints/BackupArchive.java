@@ -44,7 +44,7 @@ public final class BackupArchive {
                 "POST",
                 "/backup",
                 "download_backup",
-                "Downloads a backup of this node's persisted sessions and Raft state",
+                "Downloads a backup of this node's persisted sessions and Raft state; it contains payloads and secrets",
                 List.of(),
                 request -> {
                     if (parts.get().isEmpty()) {
@@ -62,6 +62,7 @@ public final class BackupArchive {
         }
         // closed only when it is whole, so that half a back-up is no zip file
         ZipOutputStream zip = new ZipOutputStream(out);
+        zip.setComment("This backup contains message payloads and, from a cluster, secrets: store it securely.");
         zip.setLevel(Deflater.BEST_SPEED);
         try {
             clear();

@@ -8,12 +8,11 @@ import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Directories;
+import org.rmqtt.launcher.file.OwnerOnly;
 import org.rmqtt.launcher.lock.FolderLock;
 
 /** A folder of the file system, used by one process at a time and readable by its owner only. */
@@ -38,14 +37,14 @@ public final class DiskFolder implements Folder {
     public DiskFolder(Path path, long patienceMillis) throws IOException {
         this.path = path;
         try {
-            Directories.createDurably(path, ownerOnly(path, "rwx------"));
+            Directories.createDurably(path);
+            OwnerOnly.restrictDirectory(path);
             lock = FolderLock.take(path, LOCK, patienceMillis);
         } catch (FolderLock.InUseException e) {
             throw e;
         } catch (IOException e) {
             throw new IOException("the directory " + path + " cannot be written: " + reason(e), e);
         }
-        closeToOthers();
         try {
             recoverRenames();
         } catch (IOException e) {
@@ -70,23 +69,6 @@ public final class DiskFolder implements Folder {
 
     private static boolean isPosix(Path path) {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
-    }
-
-    private static FileAttribute<?>[] ownerOnly(Path path, String mode) {
-        return isPosix(path)
-                ? new FileAttribute<?>[] {PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(mode))}
-                : new FileAttribute<?>[0];
-    }
-
-    /** One that was there before may have been open to all. */
-    private void closeToOthers() {
-        try {
-            if (isPosix(path)) {
-                Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwx------"));
-            }
-        } catch (IOException e) {
-            // it belongs to somebody else, who has decided who may read it
-        }
     }
 
     /** What an exception of the file system says besides the path. */
@@ -131,12 +113,7 @@ public final class DiskFolder implements Folder {
                 StandardOpenOption.TRUNCATE_EXISTING,
                 StandardOpenOption.READ,
                 StandardOpenOption.WRITE);
-        return FileChannel.open(file, options, ownerOnly(file, "rw-------"));
-    }
-
-    /** Makes an empty file that nobody but its owner can read; gives it back. */
-    public static Path createForOwner(Path file) throws IOException {
-        return Files.createFile(file, ownerOnly(file, "rw-------"));
+        return FileChannel.open(file, options, OwnerOnly.fileAttributes(file));
     }
 
     @Override

@@ -11,6 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.rmqtt.api.config.WholeFile;
+import org.rmqtt.launcher.file.OwnerOnly;
+import org.rmqtt.session.storage.BackupCommand;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.JournalFiller;
 import org.rmqtt.session.storage.disk.OfflineJournal;
@@ -103,16 +105,17 @@ public final class StoreTool {
                 return;
             }
             Path fresh = Path.of(file + ".new");
-            Files.deleteIfExists(fresh);
+            // the new file inherits the mode of the one that it replaces
+            OwnerOnly.restrictFile(Path.of(file));
             long count;
-            try (OutputStream target = Files.newOutputStream(DiskFolder.createForOwner(fresh))) {
+            try (OutputStream target = Files.newOutputStream(OwnerOnly.createFile(fresh))) {
                 count = Transfer.write(journal, target);
             } catch (IOException e) {
                 Files.deleteIfExists(fresh);
                 throw e;
             }
             WholeFile.exchange(fresh, Path.of(file));
-            out.println(file + ": " + count + " records");
+            out.println(file + ": " + count + " records; " + BackupCommand.NOTICE);
         }
     }
 

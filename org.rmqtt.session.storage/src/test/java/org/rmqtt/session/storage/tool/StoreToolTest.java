@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -133,6 +134,14 @@ class StoreToolTest {
 
     private void export() throws IOException {
         assertThat(run("export", store.toString(), file.toString())).isZero();
+    }
+
+    @Test
+    void anExportIsPrivateEvenIfItReplacesAPublicFile() throws IOException {
+        Files.setPosixFilePermissions(Files.writeString(file, "old"), PosixFilePermissions.fromString("rw-r--r--"));
+        export();
+        assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+        assertThat(output.toString(UTF_8)).contains("store it securely");
     }
 
     private void edit(UnaryOperator<String> change) throws IOException {
