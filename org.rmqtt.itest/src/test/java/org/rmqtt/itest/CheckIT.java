@@ -92,11 +92,14 @@ class CheckIT {
     }
 
     @Test
-    void emptyListsAreValid() throws Exception {
+    void emptyListsAreValidAndTheProductionChecklistNamesWhatIsOpen() throws Exception {
         write("plugins/rmqtt-bridge-egress-mqtt.toml", "bridges = []");
         write("plugins/rmqtt-bridge-egress-nats.toml", "[[bridges]]\nentries = []");
         write("plugins/rmqtt-web-hook.toml", "urls = ['http://hook_1/']\nrule.client_connected = []");
-        check(0, write("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'"));
+        assertThat(check(1, write("rmqtt.toml", "listener.tcp.a.addr = '0.0.0.0:1'"), "--production"))
+                .contains("errors: 0, warnings: 0", "listener.tcp.a accepts connections without TLS")
+                .containsPattern("ok +Refuse anonymous clients")
+                .containsPattern("manual +Test a restore");
     }
 
     @Test

@@ -18,8 +18,9 @@ import org.rmqtt.launcher.startup.BundleStore;
  * {@code rmqttd check}: reads the configuration as a start with the same options would, and starts nothing.
  *
  * @param reference the plug-in whose reference page is printed instead, or null
+ * @param production whether to go through the production checklist too
  */
-record CheckRequest(CommandLineOptions node, String reference) implements ToolRequest {
+record CheckRequest(CommandLineOptions node, String reference, boolean production) implements ToolRequest {
     private static final String TOOL = "org.rmqtt.config.check.ConfigCheck";
     private static final String REFERENCE_TOOL = "org.rmqtt.config.check.PluginReference";
 
@@ -40,6 +41,9 @@ record CheckRequest(CommandLineOptions node, String reference) implements ToolRe
                 resources,
                 pluginsDir));
         node.overrides().forEach((key, value) -> arguments.add(key + "=" + value));
+        if (production) {
+            arguments.add("--production");
+        }
         return classes.run(TOOL, arguments, out, err);
     }
 

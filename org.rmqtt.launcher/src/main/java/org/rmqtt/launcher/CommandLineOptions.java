@@ -81,7 +81,11 @@ record CommandLineOptions(
         }
         return switch (name) {
             case "rmqttd" -> null;
-            case "check" -> new CheckRequest(read(result, null), result.matchedOptionValue("--reference", null));
+            case "check" ->
+                new CheckRequest(
+                        read(result, null),
+                        result.matchedOptionValue("--reference", null),
+                        result.hasMatchedOption("--production"));
             case "backup", "restore" -> {
                 Path file = result.matchedPositionalValue(0, null);
                 yield new ClusterRequest(name, file.toAbsolutePath().normalize().toString());
@@ -166,7 +170,12 @@ record CommandLineOptions(
         CommandSpec check = command(
                         "check",
                         "Validates the configuration and explains each key, without starting the broker. Exit code: 0 valid, 1 warnings, 2 errors.")
-                .addOption(reference);
+                .addOption(reference)
+                .addOption(OptionSpec.builder("--production")
+                        .type(boolean.class)
+                        .arity("0")
+                        .description("Also goes through the production checklist. An open item gives exit code 1.")
+                        .build());
         addStart(check);
         spec.addSubcommand("check", check);
         spec.addSubcommand("cluster", cluster());

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -35,6 +36,7 @@ import org.rmqtt.config.toml.TomlLiteral;
 /** Prints what each key of a configuration does here, and what is wrong. */
 public final class ConfigCheck {
     private static final int FIRST_OVERRIDE = 5;
+    private static final String PRODUCTION = "--production";
     private static final int SHOWN_CHARS = 100;
 
     private final Manual manual;
@@ -42,6 +44,7 @@ public final class ConfigCheck {
     private final List<Problem> problems = new ArrayList<>();
     private final PrintStream out;
     private final PluginCatalog catalog;
+    private final Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
     private Loaded loaded;
 
     private ConfigCheck(PrintStream out, PluginCatalog catalog) throws IOException {
@@ -56,13 +59,15 @@ public final class ConfigCheck {
      * Checks.
      *
      * @param arguments the file or an empty text, the data folder, the names of all plug-ins with commas, the resources that are
-     *     bundles with commas, the plug-in directory or an empty text, and {@code key=value} for each option
-     * @return 0 if all is well, 1 with warnings, 2 with errors
+     *     bundles with commas, the plug-in directory or an empty text, {@code key=value} for each option, and optionally
+     *     {@code --production}
+     * @return 0 if all is well, 1 with warnings or open items of the production checklist, 2 with errors
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) throws IOException {
         ConfigCheck check = new ConfigCheck(out, catalog(arguments[3], arguments[4]));
         Map<String, String> options = Arrays.stream(arguments)
                 .skip(FIRST_OVERRIDE)
+                .filter(each -> !each.equals(PRODUCTION))
                 .map(each -> each.split("=", 2))
                 .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
         ConfigFiles files = new ConfigFiles(
@@ -76,7 +81,28 @@ public final class ConfigCheck {
         } catch (IllegalArgumentException e) {
             check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
         }
-        return check.sumUp();
+        int exitCode = check.sumUp();
+        // with an error, values are missing from what was loaded
+        if (List.of(arguments).contains(PRODUCTION) && exitCode < 2) {
+            Optional<Path> pluginsDir =
+                    Optional.of(arguments[4]).filter(path -> !path.isEmpty()).map(Path::of);
+            return Math.max(exitCode, check.checklist(Path.of(arguments[1]), pluginsDir));
+        }
+        return exitCode;
+    }
+
+    private int checklist(Path dataDir, Optional<Path> pluginsDir) {
+        List<ChecklistItem> items = new ProductionChecklist(loaded, started, dataDir, pluginsDir).items();
+        line("");
+        line("production checklist (manual: this command cannot check it; skipped: only for a cluster)");
+        items.stream().flatMap(ChecklistItem::lines).forEach(this::line);
+        long open = count(items, ChecklistItem.Status.OPEN);
+        line("open: " + open + ", to check manually: " + count(items, ChecklistItem.Status.MANUAL));
+        return open > 0 ? 1 : 0;
+    }
+
+    private static long count(List<ChecklistItem> items, ChecklistItem.Status status) {
+        return items.stream().filter(item -> item.status() == status).count();
     }
 
     static PluginCatalog catalog(String resources, String pluginsDir) {
@@ -89,7 +115,6 @@ public final class ConfigCheck {
     private void read(Sources sources, List<String> bundled) {
         loaded = Loader.load(sources, catalog);
         Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
-        Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
         started.addAll(DefaultPlugins.FIRST);
         started.addAll(DefaultPlugins.LATER);
         started.addAll(List.of((String[]) plugins.get("default_startups")));

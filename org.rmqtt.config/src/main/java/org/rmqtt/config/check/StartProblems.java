@@ -11,7 +11,6 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
-import org.rmqtt.api.config.ValueType;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.TlsAlgorithms;
 import org.rmqtt.config.key.Catalog;
@@ -45,37 +44,39 @@ final class StartProblems {
                 problems.plugin(plugin, catalog.of(plugin));
             }
         }
-        problems.properties.forEach((pid, keys) -> {
-            if (pid.startsWith(Catalog.LISTENER_PID)
-                    && !List.of("tcp", "ws").contains(text(keys, "kind"))
-                    && !text(keys, "enable").equals("false")) {
-                problems.certificate(keys);
-            }
-        });
+        boolean hasListener = false;
+        for (Configured listener : Configured.enabledListeners(loaded)) {
+            hasListener |= listener.isPlaintextListener() || problems.canStartTls(listener);
+        }
+        if (!hasListener) {
+            problems.warning(
+                    "no listener would start, so no client could connect; each one is disabled or lacks a usable certificate");
+        }
         return problems.found;
-    }
-
-    private static String text(Map<String, Object> keys, String key) {
-        return keys.getOrDefault(key, "").toString();
-    }
-
-    private static List<String> texts(Map<String, Object> keys, String key) {
-        return List.of((String[]) new ValueType.Texts().convert(keys.getOrDefault(key, "")));
     }
 
     private void error(String text) {
         found.add(new Problem(Problem.Severity.ERROR, text));
     }
 
-    private void certificate(Map<String, Object> keys) {
-        String name = "listener." + keys.get("name");
+    private void warning(String text) {
+        found.add(new Problem(Problem.Severity.WARNING, text));
+    }
+
+    private boolean canStartTls(Configured listener) {
+        String name = listener.listenerName();
         try {
-            TlsAlgorithms.of(texts(keys, "tls_versions"), texts(keys, "ciphers"));
-            KeyMaterial.read(Path.of(text(keys, "cert")), Path.of(text(keys, "key")), text(keys, "key_password"))
+            TlsAlgorithms.of(listener.texts("tls_versions"), listener.texts("ciphers"));
+            KeyMaterial.read(
+                            Path.of(listener.text("cert")),
+                            Path.of(listener.text("key")),
+                            listener.text("key_password"))
                     .warnings(Instant.now())
-                    .forEach(warning -> found.add(new Problem(Problem.Severity.WARNING, name + ": " + warning)));
+                    .forEach(text -> warning(name + ": " + text));
+            return true;
         } catch (IllegalArgumentException e) {
-            found.add(new Problem(Problem.Severity.WARNING, name + " cannot start: " + e.getMessage()));
+            warning(name + " cannot start: " + e.getMessage());
+            return false;
         }
     }
 

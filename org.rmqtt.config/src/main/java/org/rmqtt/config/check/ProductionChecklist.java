@@ -1,0 +1,244 @@
+package org.rmqtt.config.check;
+
+import static org.rmqtt.config.check.ChecklistItem.checked;
+import static org.rmqtt.config.check.ChecklistItem.manual;
+import static org.rmqtt.config.check.ChecklistItem.partlyChecked;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.config.load.Loaded;
+
+/** Evaluates the checklist of docs/production.md: one item for each of its check boxes, in the same order. */
+final class ProductionChecklist {
+    private static final String API = "rmqtt-http-api";
+    private static final String STORAGE = "rmqtt-session-storage";
+    private static final String WEB_HOOK = "rmqtt-web-hook";
+    private static final String RAFT = "rmqtt-cluster-raft";
+    private static final String BROADCAST = "rmqtt-cluster-broadcast";
+
+    /** A shorter cluster secret authenticates the nodes, but does not enable TLS. */
+    private static final int TLS_SECRET_CHARS = 16;
+
+    private final Loaded loaded;
+    private final Set<String> started;
+    private final Path dataDir;
+    private final Optional<Path> pluginsDir;
+    private final List<Configured> listeners;
+
+    /** {@code started} has the names of the plug-ins that would start. */
+    ProductionChecklist(Loaded loaded, Set<String> started, Path dataDir, Optional<Path> pluginsDir) {
+        this.loaded = loaded;
+        this.started = started;
+        this.dataDir = dataDir;
+        this.pluginsDir = pluginsDir;
+        listeners = Configured.enabledListeners(loaded);
+    }
+
+    List<ChecklistItem> items() {
+        return Stream.of(access(), capacity(), data(), cluster(), monitoring())
+                .flatMap(List::stream)
+                .toList();
+    }
+
+    private List<ChecklistItem> access() {
+        String console = "Save or set the web console's password";
+        return List.of(
+                checked(
+                        "Refuse anonymous clients",
+                        listeners(
+                                each -> isReachable(each) && each.isTrue("allow_anonymous"),
+                                ".allow_anonymous is true")),
+                checked(
+                        "Use TLS beyond loopback",
+                        listeners(
+                                each -> each.isPlaintextListener() && !each.isLoopbackListener(),
+                                " accepts connections without TLS")),
+                checked("Use HTTPS and a token if the HTTP server listens beyond loopback", httpServer()),
+                Configured.of(loaded, "org.rmqtt.console").has("password")
+                        ? checked(console, List.of())
+                        : manual(console),
+                directories());
+    }
+
+    private List<ChecklistItem> capacity() {
+        List<String> rates = new ArrayList<>(listeners(
+                each -> isReachable(each)
+                        && !each.limits("max_publishes_per_second")
+                        && !each.limits("max_bytes_per_second"),
+                " has neither max_publishes_per_second nor max_bytes_per_second"));
+        rates.addAll(listeners(
+                each -> isReachable(each) && !each.limits("max_connections_per_address"),
+                ".max_connections_per_address is unlimited"));
+        return List.of(
+                checked("Review the limits that drop acknowledged messages", unreviewedLimits()),
+                manual("Size the heap"),
+                manual("Allow one file descriptor per connection"),
+                checked("Set rate limits and a connection limit per address", rates));
+    }
+
+    private List<ChecklistItem> data() {
+        Configured storage = Configured.plugin(loaded, STORAGE);
+        String type = started.contains(STORAGE) ? storage.text("storage.type") : "ram";
+        boolean isOnDisk = List.of("", "disk", "sled").contains(type);
+        return List.of(
+                partlyChecked(
+                        "Put the data directory on a persistent disk",
+                        finding(
+                                type.equals("ram"),
+                                "sessions are not persisted: " + STORAGE + " is disabled, or its storage.type is ram")),
+                checked(
+                        "Limit the size of the session storage",
+                        finding(
+                                isOnDisk && !storage.limits("storage.disk.max_size"),
+                                STORAGE + ": storage.disk.max_size is not set")),
+                manual("Back up the sessions, and in a cluster the replicated state"),
+                manual("Back up the configuration, password files, secrets, bans and tokens"),
+                manual("Test a restore"));
+    }
+
+    private List<ChecklistItem> cluster() {
+        String plugin = started.contains(RAFT) ? RAFT : BROADCAST;
+        Configured cluster = Configured.plugin(loaded, plugin);
+        ChecklistItem size = clusterSize(cluster);
+        List<ChecklistItem> items = List.of(
+                plugin.equals(RAFT) ? size : manual(size.title()),
+                checked(
+                        "Secure both inter-node ports",
+                        finding(
+                                !isEncrypted(cluster),
+                                plugin + ": set tls.certificate, or a secret of at least " + TLS_SECRET_CHARS
+                                        + " characters without insecure = true")),
+                manual("Synchronize the clocks"),
+                partlyChecked(
+                        "With TLS, give all nodes the same secret for session tickets",
+                        listeners(
+                                each -> List.of("tls", "wss").contains(each.text("kind"))
+                                        && !each.has("ticket_secret_file"),
+                                ".ticket_secret_file is not set")),
+                manual("Give all nodes the same plug-in files, and update one node at a time"));
+        return started.contains(plugin)
+                ? items
+                : items.stream().map(ChecklistItem::skipped).toList();
+    }
+
+    private List<ChecklistItem> monitoring() {
+        boolean sendsAlarms = started.contains(WEB_HOOK)
+                && Configured.plugin(loaded, WEB_HOOK).keys().stream()
+                        .anyMatch(key -> key.startsWith("rule.alarm_raised."));
+        return List.of(
+                manual("Have a service manager restart the process"),
+                partlyChecked(
+                        "Send alarms to a web-hook, and scrape the Prometheus endpoint",
+                        finding(!sendsAlarms, WEB_HOOK + " is not started, or has no rule.alarm_raised")),
+                partlyChecked(
+                        "Probe /api/v1/health/ready from outside",
+                        finding(!started.contains(API), API + " is disabled")));
+    }
+
+    /** A loopback listener with the PROXY protocol serves the clients of its proxy. */
+    private static boolean isReachable(Configured listener) {
+        return !listener.isLoopbackListener() || listener.isTrue("proxy_protocol");
+    }
+
+    private List<String> listeners(Predicate<Configured> isOpen, String finding) {
+        return listeners.stream()
+                .filter(isOpen)
+                .map(listener -> listener.listenerName() + finding)
+                .toList();
+    }
+
+    private static List<String> finding(boolean isOpen, String text) {
+        return isOpen ? List.of(text) : List.of();
+    }
+
+    private List<String> httpServer() {
+        Configured http = Configured.of(loaded, "org.apache.felix.http");
+        List<String> findings = new ArrayList<>();
+        if (!ConfigValues.isLoopback(http.text("org.apache.felix.http.host"))) {
+            findings.addAll(finding(!http.has("cert") || !http.has("key"), "http.cert or http.key is not set"));
+            findings.addAll(finding(
+                    started.contains(API) && !Configured.plugin(loaded, API).has("http_bearer_token"),
+                    API + ": http_bearer_token is not set"));
+        }
+        return findings;
+    }
+
+    private ChecklistItem directories() {
+        String title = "Restrict the data directory and the plug-in directory";
+        if (!dataDir.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+            return manual(title);
+        }
+        List<String> findings = new ArrayList<>(mode(dataDir, "...------", "is accessible to other users"));
+        pluginsDir.ifPresent(plugins -> findings.addAll(mode(plugins, "....-..-.", "is writable by other users")));
+        return checked(title, findings);
+    }
+
+    private static List<String> mode(Path directory, String allowed, String problem) {
+        try {
+            String mode = PosixFilePermissions.toString(Files.getPosixFilePermissions(directory));
+            return finding(!mode.matches(allowed), directory + " " + problem + " (" + mode + ")");
+        } catch (NoSuchFileException e) {
+            // the first start creates it with mode 0700
+            return List.of();
+        } catch (IOException e) {
+            return List.of("the mode of " + directory + " cannot be read; run the check as the broker's user");
+        }
+    }
+
+    /** The limits whose defaults are lower than the shipped values. Any explicit value counts as reviewed. */
+    private List<String> unreviewedLimits() {
+        String expiry = " is not set: messages expire after 5 minutes";
+        List<String> findings = new ArrayList<>(listeners(
+                each -> !each.has("max_mqueue_len"),
+                ".max_mqueue_len is not set: 1,000 messages per client are queued"));
+        findings.addAll(listeners(each -> !each.has("message_expiry_interval"), ".message_expiry_interval" + expiry));
+        findings.addAll(finding(
+                started.contains(API) && !Configured.plugin(loaded, API).has("message_expiry_interval"),
+                API + ": message_expiry_interval" + expiry));
+        started.stream()
+                .filter(name -> name.startsWith("rmqtt-bridge-ingress-"))
+                .forEach(plugin -> {
+                    Configured bridges = Configured.plugin(loaded, plugin);
+                    bridges.keys().stream()
+                            .filter(key -> key.matches("bridges\\.\\d+\\.enable") && bridges.isTrue(key))
+                            .map(key -> key.replace("enable", "expiry_interval"))
+                            .filter(key -> !bridges.has(key))
+                            .forEach(key -> findings.add(plugin + ": " + key + expiry));
+                });
+        return findings;
+    }
+
+    private static ChecklistItem clusterSize(Configured raft) {
+        String title = "Run three or five nodes";
+        boolean discovers = !raft.texts("discovery.seeds").isEmpty();
+        String expected = raft.has("discovery.expect") ? raft.text("discovery.expect") : "3";
+        int nodes = discovers
+                ? Integer.parseInt(expected)
+                : raft.texts("raft_peer_addrs").size();
+        if (discovers && nodes == 0) {
+            // the node only joins an existing cluster
+            return manual(title);
+        }
+        return checked(
+                title,
+                finding(
+                        nodes < 3 || nodes % 2 == 0,
+                        RAFT + ": the number of nodes in " + (discovers ? "discovery.expect" : "raft_peer_addrs")
+                                + " is " + nodes));
+    }
+
+    private static boolean isEncrypted(Configured cluster) {
+        return cluster.has("tls.certificate")
+                || (cluster.text("secret").length() >= TLS_SECRET_CHARS && !cluster.isTrue("insecure"));
+    }
+}
