@@ -1,9 +1,11 @@
 package org.rmqtt.api.config;
 
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Knows what the keys of configuration files take, so that a value is checked before it is set. Thread-safe. */
@@ -23,14 +25,22 @@ public interface KeyCatalog {
                 || key.contains("headers.")
                 || key.matches(
                         "bridges\\..*\\.(auth\\.(data|jwt|jwt_seed|nkey)|sasl\\.jaas\\.config|ssl\\.key\\.pem|ssl\\.keystore\\.key)")
+                || key.matches(
+                        "bridges\\.\\d+\\.properties\\..*(passphrase|key\\.pem|oauthbearer\\.config|user\\.info)")
                 || key.endsWith("redis.url")
                 || key.endsWith("redis-cluster.urls");
     }
 
-    /** The same for one value: the address of a server may have credentials. */
+    /** The same for one value: a URL or the address of a server may have credentials, and a constant parameter may be one. */
     static boolean isSecret(String key, Object value) {
         String text = value instanceof Object[] list ? Arrays.toString(list) : String.valueOf(value);
+        Stream<?> items = value instanceof Object[] array
+                ? Arrays.stream(array)
+                : value instanceof Collection<?> collection ? collection.stream() : Stream.of(text);
         return isSecret(key)
+                || items.anyMatch(
+                        item -> String.valueOf(item).matches("(?s)\\s*(?:[\\w+.:-]+://.*[@?].*|jdbc:.*[;(].*)"))
+                || key.contains("_req.params.") && !text.matches("(?:%\\w)*")
                 || key.matches("bridges\\.\\d+\\.servers?") && text.contains("@")
                 || key.matches("bridges\\.\\d+\\.server") && text.contains("?")
                 || key.matches("bridges\\.\\d+\\.url") && text.matches("(?s).*[@?;].*");

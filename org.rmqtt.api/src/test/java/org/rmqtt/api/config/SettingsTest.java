@@ -117,6 +117,13 @@ class SettingsTest {
     }
 
     @Test
+    void aRejectedValueIsShownUnlessItHasASecret() {
+        assertThat(SETTINGS.bad("urls", "htp://a/", "why")).hasMessageContaining("htp://a/");
+        assertThat(SETTINGS.bad("urls", "htp://u:hush@a/", "why")).hasMessageNotContaining("hush");
+        assertThat(SETTINGS.bad("password", "hush", "why")).hasMessageNotContaining("hush");
+    }
+
+    @Test
     void secretsDoNotShowWhenSettingsAreLogged() {
         assertThat(SETTINGS.as(Config.class, Map.of("name", "secret"))).hasToString("org.example");
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.web.hook.Sender.Outcome;
 import org.rmqtt.web.hook.Sender.Result;
 import org.slf4j.Logger;
@@ -19,7 +20,9 @@ final class Target {
     private static final Logger LOG = LoggerFactory.getLogger(Target.class);
     private static final long SAY_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** For log lines. */
     private final String url;
+
     private final Supplier<HookSettings> settings;
     private final HookFigures figures;
     private final ScheduledExecutorService executor;
@@ -37,7 +40,7 @@ final class Target {
      * @param batch the most events of one request, or 0 for what the settings say
      */
     Target(String url, Sender sender, int lanes, int batch, Surroundings surroundings) {
-        this.url = url;
+        this.url = KeyCatalog.withoutUrlSecrets(url);
         this.settings = surroundings.settings();
         this.figures = surroundings.figures();
         this.executor = surroundings.executor();

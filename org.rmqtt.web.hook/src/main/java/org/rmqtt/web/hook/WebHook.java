@@ -15,6 +15,7 @@ import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.event.BrokerListener;
@@ -163,7 +164,9 @@ public final class WebHook implements PluginFigures {
 
     private static void say(HookSettings settings) {
         LOG.info(
-                "Web-hook configured: {} rules, sending to {}", settings.rules().size(), settings.urls());
+                "Web-hook configured: {} rules, sending to {}",
+                settings.rules().size(),
+                settings.urls().stream().map(KeyCatalog::withoutUrlSecrets).toList());
     }
 
     @Deactivate
