@@ -58,13 +58,17 @@ class CheckIT {
                         1,
                         write(
                                 "rmqtt.toml",
-                                "node.id = 0\ntask.exec_workers = 2\nlistener.quic.q = { addr = '127.0.0.1:1', cert = 'no.pem', key = 'no.pem' }"),
+                                "node.id = 0\ntask.exec_workers = 2\nlistener.quic.q = { addr = '127.0.0.1:1', cert = 'no.pem', key = 'no.pem' }\n"
+                                        + "listener.tls.a = { addr = '127.0.0.1:1', cert = 'a', key = 'a', ciphers = 'HIGH', max_mqueue_len = 0 }"),
                         "--id",
                         "2"))
                 .contains(
                         "overridden by the command line",
                         "rmqtt.toml:2: task.exec_workers has no effect",
                         "listener.quic.q cannot start",
+                        "ciphers contains HIGH",
+                        "max_mqueue_len = 0 does not mean unlimited",
+                        "no listener would start",
                         "unknown key hmac_secrte")
                 .doesNotContain("hidden");
     }
@@ -97,20 +101,17 @@ class CheckIT {
         write("plugins/rmqtt-bridge-egress-nats.toml", "[[bridges]]\nentries = []");
         write("plugins/rmqtt-web-hook.toml", "urls = ['http://hook_1/']\nrule.client_connected = []");
         assertThat(check(1, write("rmqtt.toml", "listener.tcp.a.addr = '0.0.0.0:1'"), "--production"))
-                .contains("errors: 0, warnings: 0", "listener.tcp.a accepts connections without TLS")
+                .contains(
+                        "errors: 0, warnings: 0",
+                        "listener.tcp.a accepts connections without TLS",
+                        "rmqtt-session-storage: storage.disk.max_size is not set",
+                        "rmqtt-http-api: message_expiry_interval is not set")
                 .containsPattern("ok +Refuse anonymous clients")
                 .containsPattern("manual +Test a restore");
     }
 
     @Test
-    void findsWhatWouldNotStartOrWouldDropMessages() throws Exception {
-        assertThat(
-                        check(
-                                1,
-                                write(
-                                        "rmqtt.toml",
-                                        "listener.tls.a = { addr = '127.0.0.1:1', cert = 'a', key = 'a', ciphers = 'HIGH', max_mqueue_len = 0 }")))
-                .contains("ciphers contains HIGH", "max_mqueue_len = 0 does not mean unlimited");
+    void findsInvalidUrls() throws Exception {
         write("plugins/rmqtt-auth-http.toml", "http_auth_req.url = 'http://u:hidden@a b/'");
         write("plugins/rmqtt-web-hook.toml", "rule.client_connected = [{ action = 'a', urls = ['htp://a'] }]");
         assertThat(check(2, write("rmqtt.toml", "plugins.default_startups = ['rmqtt-auth-http', 'rmqtt-web-hook']")))

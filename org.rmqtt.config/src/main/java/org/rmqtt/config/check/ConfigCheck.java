@@ -92,13 +92,20 @@ public final class ConfigCheck {
     }
 
     private int checklist(Path dataDir, Optional<Path> pluginsDir) {
-        List<ChecklistItem> items = new ProductionChecklist(loaded, started, dataDir, pluginsDir).items();
+        List<ChecklistItem> items =
+                new ProductionChecklist(loaded, started, this::declares, dataDir, pluginsDir).items();
         line("");
         line("production checklist (manual: this command cannot check it; skipped: only for a cluster)");
         items.stream().flatMap(ChecklistItem::lines).forEach(this::line);
         long open = count(items, ChecklistItem.Status.OPEN);
         line("open: " + open + ", to check manually: " + count(items, ChecklistItem.Status.MANUAL));
         return open > 0 ? 1 : 0;
+    }
+
+    private boolean declares(String plugin, String path) {
+        Section section = catalog.of(plugin);
+        DeclaredKey key = section == null ? null : section.key(path);
+        return key != null && key.acts();
     }
 
     private static long count(List<ChecklistItem> items, ChecklistItem.Status status) {

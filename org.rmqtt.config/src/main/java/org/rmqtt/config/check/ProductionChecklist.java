@@ -13,35 +13,56 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.config.load.Loaded;
 
-/** Evaluates the checklist of docs/production.md: one item for each of its check boxes, in the same order. */
+/**
+ * Evaluates the checklist of docs/production.md: one item for each of its check boxes, in the same order. This bundle names no plug-in, so
+ * each is found by a key that it declares.
+ */
 final class ProductionChecklist {
-    private static final String API = "rmqtt-http-api";
-    private static final String STORAGE = "rmqtt-session-storage";
-    private static final String WEB_HOOK = "rmqtt-web-hook";
-    private static final String RAFT = "rmqtt-cluster-raft";
-    private static final String BROADCAST = "rmqtt-cluster-broadcast";
 
     /** A shorter cluster secret authenticates the nodes, but does not enable TLS. */
     private static final int TLS_SECRET_CHARS = 16;
 
     private final Loaded loaded;
     private final Set<String> started;
+    private final BiPredicate<String, String> declares;
+    private final Optional<String> api;
     private final Path dataDir;
     private final Optional<Path> pluginsDir;
     private final List<Configured> listeners;
 
-    /** {@code started} has the names of the plug-ins that would start. */
-    ProductionChecklist(Loaded loaded, Set<String> started, Path dataDir, Optional<Path> pluginsDir) {
+    /** {@code started} has the names of the plug-ins that would start, and {@code declares} tells whether a plug-in has a key. */
+    ProductionChecklist(
+            Loaded loaded,
+            Set<String> started,
+            BiPredicate<String, String> declares,
+            Path dataDir,
+            Optional<Path> pluginsDir) {
         this.loaded = loaded;
         this.started = started;
         this.dataDir = dataDir;
         this.pluginsDir = pluginsDir;
+        this.declares = declares;
         listeners = Configured.enabledListeners(loaded);
+        api = startedWith("http_bearer_token").findFirst();
+    }
+
+    private Stream<String> startedWith(String key) {
+        return started.stream().filter(plugin -> declares.test(plugin, key));
+    }
+
+    private List<String> unsetInApi(String key, String finding) {
+        return api
+                .filter(plugin -> !Configured.plugin(loaded, plugin).has(key))
+                .map(plugin -> plugin + ": " + key + finding)
+                .stream()
+                .toList();
     }
 
     List<ChecklistItem> items() {
@@ -87,31 +108,35 @@ final class ProductionChecklist {
     }
 
     private List<ChecklistItem> data() {
-        Configured storage = Configured.plugin(loaded, STORAGE);
-        String type = started.contains(STORAGE) ? storage.text("storage.type") : "ram";
+        String plugin = startedWith("storage.disk.max_size")
+                .filter(DefaultPlugins::isNodeLocal)
+                .findFirst()
+                .orElse("");
+        Configured storage = Configured.plugin(loaded, plugin);
+        String type = plugin.isEmpty() ? "ram" : storage.text("storage.type");
         boolean isOnDisk = List.of("", "disk", "sled").contains(type);
         return List.of(
                 partlyChecked(
                         "Put the data directory on a persistent disk",
                         finding(
                                 type.equals("ram"),
-                                "sessions are not persisted: " + STORAGE + " is disabled, or its storage.type is ram")),
+                                "sessions are not persisted: the session storage is disabled, or its storage.type is ram")),
                 checked(
                         "Limit the size of the session storage",
                         finding(
                                 isOnDisk && !storage.limits("storage.disk.max_size"),
-                                STORAGE + ": storage.disk.max_size is not set")),
+                                plugin + ": storage.disk.max_size is not set")),
                 manual("Back up the sessions, and in a cluster the replicated state"),
                 manual("Back up the configuration, password files, secrets, bans and tokens"),
                 manual("Test a restore"));
     }
 
     private List<ChecklistItem> cluster() {
-        String plugin = started.contains(RAFT) ? RAFT : BROADCAST;
+        String plugin = startedWith("node_grpc_addrs").findFirst().orElse("");
         Configured cluster = Configured.plugin(loaded, plugin);
         ChecklistItem size = clusterSize(cluster);
         List<ChecklistItem> items = List.of(
-                plugin.equals(RAFT) ? size : manual(size.title()),
+                declares.test(plugin, "raft_peer_addrs") ? size : manual(size.title()),
                 checked(
                         "Secure both inter-node ports",
                         finding(
@@ -126,23 +151,22 @@ final class ProductionChecklist {
                                         && !each.has("ticket_secret_file"),
                                 ".ticket_secret_file is not set")),
                 manual("Give all nodes the same plug-in files, and update one node at a time"));
-        return started.contains(plugin)
+        return !plugin.isEmpty()
                 ? items
                 : items.stream().map(ChecklistItem::skipped).toList();
     }
 
     private List<ChecklistItem> monitoring() {
-        boolean sendsAlarms = started.contains(WEB_HOOK)
-                && Configured.plugin(loaded, WEB_HOOK).keys().stream()
-                        .anyMatch(key -> key.startsWith("rule.alarm_raised."));
+        boolean sendsAlarms = startedWith("rule.alarm_raised.0.action")
+                .flatMap(plugin -> Configured.plugin(loaded, plugin).keys().stream())
+                .anyMatch(key -> key.startsWith("rule.alarm_raised."));
         return List.of(
                 manual("Have a service manager restart the process"),
                 partlyChecked(
                         "Send alarms to a web-hook, and scrape the Prometheus endpoint",
-                        finding(!sendsAlarms, WEB_HOOK + " is not started, or has no rule.alarm_raised")),
+                        finding(!sendsAlarms, "the web-hook plug-in is not started, or has no rule.alarm_raised")),
                 partlyChecked(
-                        "Probe /api/v1/health/ready from outside",
-                        finding(!started.contains(API), API + " is disabled")));
+                        "Probe /api/v1/health/ready from outside", finding(api.isEmpty(), "the HTTP API is disabled")));
     }
 
     /** A loopback listener with the PROXY protocol serves the clients of its proxy. */
@@ -166,9 +190,7 @@ final class ProductionChecklist {
         List<String> findings = new ArrayList<>();
         if (!ConfigValues.isLoopback(http.text("org.apache.felix.http.host"))) {
             findings.addAll(finding(!http.has("cert") || !http.has("key"), "http.cert or http.key is not set"));
-            findings.addAll(finding(
-                    started.contains(API) && !Configured.plugin(loaded, API).has("http_bearer_token"),
-                    API + ": http_bearer_token is not set"));
+            findings.addAll(unsetInApi("http_bearer_token", " is not set"));
         }
         return findings;
     }
@@ -202,19 +224,15 @@ final class ProductionChecklist {
                 each -> !each.has("max_mqueue_len"),
                 ".max_mqueue_len is not set: 1,000 messages per client are queued"));
         findings.addAll(listeners(each -> !each.has("message_expiry_interval"), ".message_expiry_interval" + expiry));
-        findings.addAll(finding(
-                started.contains(API) && !Configured.plugin(loaded, API).has("message_expiry_interval"),
-                API + ": message_expiry_interval" + expiry));
-        started.stream()
-                .filter(name -> name.startsWith("rmqtt-bridge-ingress-"))
-                .forEach(plugin -> {
-                    Configured bridges = Configured.plugin(loaded, plugin);
-                    bridges.keys().stream()
-                            .filter(key -> key.matches("bridges\\.\\d+\\.enable") && bridges.isTrue(key))
-                            .map(key -> key.replace("enable", "expiry_interval"))
-                            .filter(key -> !bridges.has(key))
-                            .forEach(key -> findings.add(plugin + ": " + key + expiry));
-                });
+        findings.addAll(unsetInApi("message_expiry_interval", expiry));
+        startedWith("bridges.0.expiry_interval").forEach(plugin -> {
+            Configured bridges = Configured.plugin(loaded, plugin);
+            bridges.keys().stream()
+                    .filter(key -> key.matches("bridges\\.\\d+\\.enable") && bridges.isTrue(key))
+                    .map(key -> key.replace("enable", "expiry_interval"))
+                    .filter(key -> !bridges.has(key))
+                    .forEach(key -> findings.add(plugin + ": " + key + expiry));
+        });
         return findings;
     }
 
@@ -233,8 +251,8 @@ final class ProductionChecklist {
                 title,
                 finding(
                         nodes < 3 || nodes % 2 == 0,
-                        RAFT + ": the number of nodes in " + (discovers ? "discovery.expect" : "raft_peer_addrs")
-                                + " is " + nodes));
+                        "the number of nodes in " + (discovers ? "discovery.expect" : "raft_peer_addrs") + " is "
+                                + nodes));
     }
 
     private static boolean isEncrypted(Configured cluster) {

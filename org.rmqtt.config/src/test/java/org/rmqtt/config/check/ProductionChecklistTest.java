@@ -27,6 +27,14 @@ class ProductionChecklistTest {
     private static final String MAIN = "main";
     private static final PluginCatalog CATALOG = PluginCatalog.inFolder(null, null);
 
+    private static final Map<String, String> DECLARED_BY = Map.of(
+            "http_bearer_token", "rmqtt-http-api",
+            "storage.disk.max_size", "rmqtt-session-storage",
+            "rule.alarm_raised.0.action", "rmqtt-web-hook",
+            "bridges.0.expiry_interval", "rmqtt-bridge-ingress-mqtt",
+            "node_grpc_addrs", "rmqtt-cluster-raft",
+            "raft_peer_addrs", "rmqtt-cluster-raft");
+
     /** A configuration with nothing open. */
     private final Map<String, String> files = new HashMap<>(Map.of(
             MAIN,
@@ -85,7 +93,13 @@ class ProductionChecklistTest {
     }
 
     private List<ChecklistItem> items() {
-        return new ProductionChecklist(load(), files.keySet(), data, Optional.of(plugins)).items();
+        return new ProductionChecklist(
+                        load(),
+                        files.keySet(),
+                        (plugin, key) -> plugin.equals(DECLARED_BY.get(key)),
+                        data,
+                        Optional.of(plugins))
+                .items();
     }
 
     private List<String> findings() {
