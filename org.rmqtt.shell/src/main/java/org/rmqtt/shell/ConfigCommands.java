@@ -1,7 +1,5 @@
 package org.rmqtt.shell;
 
-import org.rmqtt.api.config.NodeConfig;
-import java.util.stream.Collectors;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -9,12 +7,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.felix.service.command.Descriptor;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.config.SettingsLog;
 
 /** The commands for the configuration of this node and of a Raft cluster. */
@@ -93,7 +93,8 @@ public final class ConfigCommands {
     private TextTable show(String prefix) {
         TextTable table = new TextTable("plugin", "key", "value", "source", "overrides");
         node.settings().stream()
-                .filter(setting -> setting.plugin().startsWith(prefix) || setting.key().startsWith(prefix))
+                .filter(setting ->
+                        setting.plugin().startsWith(prefix) || setting.key().startsWith(prefix))
                 .forEach(setting -> table.row(
                         setting.plugin(),
                         setting.key(),

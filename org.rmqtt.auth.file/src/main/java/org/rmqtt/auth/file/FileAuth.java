@@ -1,10 +1,10 @@
 package org.rmqtt.auth.file;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.nio.file.FileSystemException;
-import java.nio.file.NoSuchFileException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -268,9 +268,15 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                 if (Files.exists(file.path()) && !Files.isReadable(file.path())) {
                     throw e;
                 }
-                LOG.info("Failed to write password file {}; persisting the change in the data directory", file.describe(e));
+                LOG.info(
+                        "Failed to write password file {}; persisting the change in the data directory",
+                        file.describe(e));
             }
-            overrides.put(changes, Files.exists(file.path()) ? file.parse(WatchedFile.text(file.path()).text(), problem -> {}) : configured);
+            overrides.put(
+                    changes,
+                    Files.exists(file.path())
+                            ? file.parse(WatchedFile.text(file.path()).text(), problem -> {})
+                            : configured);
             load();
             return wasThere;
         } catch (IOException e) {

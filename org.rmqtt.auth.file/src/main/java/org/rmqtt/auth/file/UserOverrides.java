@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import org.rmqtt.auth.hash.HashKind;
 import org.rmqtt.config.toml.Canonical;
 import org.rmqtt.config.toml.StateFile;
 
@@ -24,7 +25,8 @@ final class UserOverrides {
     Map<String, PasswordFile.User> over(Map<String, PasswordFile.User> configured) throws IOException {
         Map<String, String> stored = file.read();
         Map<String, PasswordFile.User> users = new HashMap<>(configured);
-        boolean isEdited = stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
+        boolean isEdited =
+                stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
         // a file that is empty or missing for a moment must not bring deleted users back
         if (isEdited && !configured.isEmpty()) {
             file.write(stored);

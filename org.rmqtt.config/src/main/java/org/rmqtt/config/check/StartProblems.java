@@ -13,7 +13,6 @@ import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.TlsAlgorithms;
-import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;

@@ -59,7 +59,8 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
                 String nameKey = path.sibling(TablePath.NAME);
                 List<String> names = namesByTable.computeIfAbsent(
                         nameKey,
-                        key -> namesAfter(path, byKey.getOrDefault(SCOPE + key, new Change(key, local.get(key), null))));
+                        key -> namesAfter(
+                                path, byKey.getOrDefault(SCOPE + key, new Change(key, local.get(key), null))));
                 if (!names.isEmpty()) {
                     all.add(new Change(change.key() + SUFFIX, null, Canonical.of(names)));
                 }
@@ -75,7 +76,8 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
                     : List.of(rename.after(), ADDED);
         }
         Stream<String> former = named().stream()
-                .filter(table -> table.list.equals(path.list()) && table.names.get(0).equals(rename.before()))
+                .filter(table ->
+                        table.list.equals(path.list()) && table.names.get(0).equals(rename.before()))
                 .flatMap(table -> table.names.stream());
         return Stream.concat(Stream.of(rename.after(), rename.before()).filter(Objects::nonNull), former)
                 .distinct()
@@ -86,13 +88,19 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
     private List<Named> named() {
         List<Named> all = new ArrayList<>();
         entries.forEach((key, entry) -> {
-            if (key.endsWith("." + TablePath.NAME) && entry.value() != null && !names(key, entry).isEmpty()) {
-                table(key).filter(path -> path.rest().equals(TablePath.NAME))
-                        .ifPresent(path -> all.add(new Named(path.list(), names(key, entry), entry.version(), path.index())));
+            if (key.endsWith("." + TablePath.NAME)
+                    && entry.value() != null
+                    && !names(key, entry).isEmpty()) {
+                table(key)
+                        .filter(path -> path.rest().equals(TablePath.NAME))
+                        .ifPresent(path ->
+                                all.add(new Named(path.list(), names(key, entry), entry.version(), path.index())));
             }
         });
         return all.stream()
-                .filter(table -> all.stream().noneMatch(later -> later.version > table.version && later.wasNamed(table.list, table.names.get(0))))
+                .filter(table -> all.stream()
+                        .noneMatch(later ->
+                                later.version > table.version && later.wasNamed(table.list, table.names.get(0))))
                 .sorted(Comparator.comparingLong(Named::version).thenComparingInt(Named::index))
                 .toList();
     }
@@ -177,7 +185,8 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
             TablePath path = table(key).orElseThrow();
             named.stream()
                     .filter(table -> table.wasNamed(path.list(), names.get(0))
-                            && (table.version >= entry.version() || table.names.get(0).equals(names.get(0))))
+                            && (table.version >= entry.version()
+                                    || table.names.get(0).equals(names.get(0))))
                     .findFirst()
                     .map(here::get)
                     .or(() -> names.stream()

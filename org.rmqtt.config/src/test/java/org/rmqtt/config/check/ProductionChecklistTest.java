@@ -17,6 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.TestCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Problem;
@@ -25,7 +26,7 @@ import org.rmqtt.config.toml.TomlFile;
 
 class ProductionChecklistTest {
     private static final String MAIN = "main";
-    private static final PluginCatalog CATALOG = PluginCatalog.inFolder(null, null);
+    private static final PluginCatalog CATALOG = TestCatalog.with(null);
 
     private static final Map<String, String> DECLARED_BY = Map.of(
             "http_bearer_token", "rmqtt-http-api",

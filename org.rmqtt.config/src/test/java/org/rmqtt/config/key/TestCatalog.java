@@ -1,10 +1,10 @@
 package org.rmqtt.config.key;
 
-import java.nio.file.StandardCopyOption;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -56,6 +56,14 @@ public final class TestCatalog {
         boolean tcp__keepalive() default true;
 
         boolean allow__anonymous() default false;
+
+        String ticket__secret__file() default "";
+
+        String message__expiry__interval() default "5m";
+
+        int max__publishes__per__second() default 0;
+
+        int max__connections__per__address() default 0;
 
         String cert() default "";
 

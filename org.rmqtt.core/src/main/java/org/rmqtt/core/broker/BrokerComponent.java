@@ -1,6 +1,5 @@
 package org.rmqtt.core.broker;
 
-import org.rmqtt.api.config.MoreKeys;
 import java.util.ArrayList;
 import java.util.Hashtable;
 import java.util.List;
@@ -20,6 +19,7 @@ import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.Takes;
@@ -48,9 +48,22 @@ public final class BrokerComponent {
 
     /** The settings of the node; RMQTT's section {@code node}. */
     @ObjectClassDefinition(name = "RMQTT node", description = "The identity of this node and its threading.")
-    @MoreKeys(withoutEffect = {@MoreKeys.NoEffect(names = {"cookie"}, why = "RMQTT does not use it either"),
-@MoreKeys.NoEffect(names = {"busy.check_enable", "busy.update_interval", "busy.loadavg", "busy.cpuloadavg", "busy.handshaking"}, why = "overload is handled by listener limits, bounded queues and backpressure")})
-@interface Config {
+    @MoreKeys(
+            withoutEffect = {
+                @MoreKeys.NoEffect(
+                        names = {"cookie"},
+                        why = "RMQTT does not use it either"),
+                @MoreKeys.NoEffect(
+                        names = {
+                            "busy.check_enable",
+                            "busy.update_interval",
+                            "busy.loadavg",
+                            "busy.cpuloadavg",
+                            "busy.handshaking"
+                        },
+                        why = "overload is handled by listener limits, bounded queues and backpressure")
+            })
+    @interface Config {
         /** The node id. */
         @AttributeDefinition(
                 name = "Node id",

@@ -1,6 +1,5 @@
 package org.rmqtt.core.broker;
 
-import org.rmqtt.api.config.MoreKeys;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -10,6 +9,7 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.ConfigValues;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.core.retain.RetainSettings;
@@ -31,9 +31,16 @@ public final class RetainerComponent {
     @ObjectClassDefinition(
             name = "RMQTT retained messages",
             description = "Limits and storage of retained messages. Changes take effect immediately.")
-    @MoreKeys(withoutEffect = {@MoreKeys.NoEffect(names = {"batch_messages_limit"}, why = "messages are sent as fast as the client accepts them"),
-@MoreKeys.NoEffect(names = {"backend_timeout", "storage.sled.*", "storage.redis.*"}, why = "retained messages are persisted in the store of rmqtt-session-storage")})
-@interface Config {
+    @MoreKeys(
+            withoutEffect = {
+                @MoreKeys.NoEffect(
+                        names = {"batch_messages_limit"},
+                        why = "messages are sent as fast as the client accepts them"),
+                @MoreKeys.NoEffect(
+                        names = {"backend_timeout", "storage.sled.*", "storage.redis.*"},
+                        why = "retained messages are persisted in the store of rmqtt-session-storage")
+            })
+    @interface Config {
         /** How many. */
         @AttributeDefinition(
                 name = "Maximum retained messages",

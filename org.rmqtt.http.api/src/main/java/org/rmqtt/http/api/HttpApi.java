@@ -1,7 +1,5 @@
 package org.rmqtt.http.api;
 
-import org.rmqtt.api.config.NodeConfig;
-import org.rmqtt.http.api.endpoints.SettingsEndpoint;
 import jakarta.servlet.Servlet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -52,6 +50,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.connection.ListenerInfo;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.operation.AlarmListener;
@@ -73,6 +72,7 @@ import org.rmqtt.http.api.endpoints.MqttEndpoints;
 import org.rmqtt.http.api.endpoints.PluginForms;
 import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
 import org.rmqtt.http.api.endpoints.SessionSearch;
+import org.rmqtt.http.api.endpoints.SettingsEndpoint;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
 import org.rmqtt.http.api.figures.HeapAndLatency;
 import org.rmqtt.http.api.figures.History;

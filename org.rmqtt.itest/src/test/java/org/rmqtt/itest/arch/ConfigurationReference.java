@@ -15,7 +15,6 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.config.check.ReferenceTable;
-import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 

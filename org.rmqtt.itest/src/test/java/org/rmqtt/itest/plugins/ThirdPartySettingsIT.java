@@ -158,7 +158,8 @@ class ThirdPartySettingsIT {
             assertThat(api.get("/nodes/1/config").text())
                     .contains("\"key\":\"max_radius\",\"value\":\"80\",\"source\":\"file\"");
 
-            assertThat(api.call("PUT", CONFIG, "{\"max_radius\":null}").status()).isEqualTo(200);
+            assertThat(api.call("PUT", CONFIG, "{\"max_radius\":null}").status())
+                    .isEqualTo(200);
             assertThat(api.get(CONFIG).text()).doesNotContain("max_radius");
         }
     }

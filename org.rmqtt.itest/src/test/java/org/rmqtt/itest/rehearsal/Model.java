@@ -2,7 +2,6 @@ package org.rmqtt.itest.rehearsal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.stream.Collectors;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.rmqtt.itest.fixture.Api;
@@ -123,7 +123,9 @@ final class Model {
             assertThat(rows.toString()).doesNotContain(Production.MARKER);
             assertThat(rows.stream()
                             .collect(Collectors.toMap(
-                                    row -> new Key(row.get("plugin").getAsString(), row.get("key").getAsString()),
+                                    row -> new Key(
+                                            row.get("plugin").getAsString(),
+                                            row.get("key").getAsString()),
                                     row -> row.get("value").getAsString().replace("\"", ""))))
                     .containsAllEntriesOf(expected);
         }

@@ -23,7 +23,13 @@ class RehearsalIT {
                 new Rehearsal(new Site(Deployment.COMPOSE, directory, Map.of()), new Random(1), Await.TIMEOUT)) {
             rehearsal.start(BrokerProcess.root());
             for (String step : List.of(
-                    "set-by-shell", "toggle-plugin", "sighup", "reconfigure-follower", "restart-cluster-bundle", "grow-and-shrink", "restore")) {
+                    "set-by-shell",
+                    "toggle-plugin",
+                    "sighup",
+                    "reconfigure-follower",
+                    "restart-cluster-bundle",
+                    "grow-and-shrink",
+                    "restore")) {
                 rehearsal.perform(Step.named(step));
             }
         }

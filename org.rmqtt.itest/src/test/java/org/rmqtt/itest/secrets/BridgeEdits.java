@@ -17,9 +17,6 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 final class BridgeEdits {
     static final String PLUGIN = "rmqtt-bridge-egress-http";
 
-    /** Whether tables are reordered and deleted. A secret that is stored by list index then moves to another bridge. */
-    private static final boolean MOVES_TABLES = false;
-
     private static final int MAX_BRIDGES = 5;
 
     private enum Edit {
@@ -54,7 +51,6 @@ final class BridgeEdits {
             setPassword(random.nextBoolean() ? "1" : "all", bridges.size() - 1);
         }
         List<Edit> edits = new ArrayList<>(List.of(Edit.values()));
-        edits.removeIf(edit -> !MOVES_TABLES && (edit == Edit.REORDER || edit == Edit.DELETE));
         Collections.shuffle(edits, random);
         for (Edit edit : edits) {
             apply(edit, random.nextInt(bridges.size()));

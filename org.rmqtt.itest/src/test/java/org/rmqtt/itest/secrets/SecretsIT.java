@@ -22,7 +22,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.config.DeclaredKey;
-import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.toml.TomlFile;
@@ -127,8 +126,8 @@ class SecretsIT {
                     .filter(key -> marked.stream().noneMatch(path -> path.matches(pattern(key))))
                     .forEach(key -> unmarked.add(plugin + " " + key.name()));
         }
-        Map<String, Section> main = new TreeMap<>(Catalog.main());
-        main.put("listener.tls.safe", Catalog.listener());
+        Map<String, Section> main = new TreeMap<>(catalog.main());
+        main.put("listener.tls.safe", catalog.listener());
         main.forEach((prefix, section) -> section.keys().stream()
                 .filter(CredentialPlaces::mayHoldCredential)
                 .map(key -> prefix + "." + key.name())

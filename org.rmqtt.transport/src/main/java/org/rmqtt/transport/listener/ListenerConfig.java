@@ -1,10 +1,10 @@
 package org.rmqtt.transport.listener;
 
-import org.rmqtt.api.config.MoreKeys;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.osgi.service.metatype.annotations.Option;
+import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
 /**
@@ -16,7 +16,12 @@ import org.rmqtt.api.config.Takes;
         description =
                 "A listener for MQTT over tcp, tls, ws, wss or quic. Changing addr, kind, enable or a socket option"
                         + " rebinds the socket; other changes apply to new connections. Existing TCP connections stay open.")
-@MoreKeys(withoutEffect = {@MoreKeys.NoEffect(names = {"retain_available", "shared_subscription"}, why = "use plugins.disabled_default_startups to disable this for all listeners")})
+@MoreKeys(
+        withoutEffect = {
+            @MoreKeys.NoEffect(
+                    names = {"retain_available", "shared_subscription"},
+                    why = "use plugins.disabled_default_startups to disable this for all listeners")
+        })
 @interface ListenerConfig {
     /** The listener closes its socket and binds again. */
     String ANEW = "anew";

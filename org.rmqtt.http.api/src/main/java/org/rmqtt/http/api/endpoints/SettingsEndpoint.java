@@ -17,7 +17,10 @@ public record SettingsEndpoint(NodeQueries queries, NodeConfig config, Executor 
         queries.offer(
                 QUERY,
                 with -> CompletableFuture.supplyAsync(
-                        () -> Json.array(config.settings().stream().map(SettingsEndpoint::show).toList()), executor));
+                        () -> Json.array(config.settings().stream()
+                                .map(SettingsEndpoint::show)
+                                .toList()),
+                        executor));
         all.add(new Endpoint(
                 "GET",
                 "/nodes/{id}/config",
@@ -30,7 +33,10 @@ public record SettingsEndpoint(NodeQueries queries, NodeConfig config, Executor 
     private static JsonObject show(NodeConfig.Setting setting) {
         JsonObject row = Json.of("plugin", setting.plugin(), "key", setting.key());
         show(setting.value()).asMap().forEach(row::add);
-        row.add("overrides", Json.array(setting.overrides().stream().map(SettingsEndpoint::show).toList()));
+        row.add(
+                "overrides",
+                Json.array(
+                        setting.overrides().stream().map(SettingsEndpoint::show).toList()));
         return row;
     }
 

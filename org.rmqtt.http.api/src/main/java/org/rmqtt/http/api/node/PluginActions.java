@@ -1,6 +1,5 @@
 package org.rmqtt.http.api.node;
 
-import org.rmqtt.api.config.NodeConfig;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -28,6 +27,7 @@ import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginRegistry.PluginException;
 import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.ApiSettings;
