@@ -82,7 +82,7 @@ class SettingsIT {
     void aWrongValueOfTheConsoleDoesNotSpoilTheNextStart() throws Exception {
         Console.of(broker).configure("org.rmqtt.transport.listener~tcp.external", "max_packet_size", "10");
 
-        broker.awaitLine(line -> line.contains("not persisted: listener.tcp.external.max_packet_size = 10"));
+        broker.awaitLine(line -> line.contains("rejected; restoring its previous values: max_packet_size = 10"));
         assertThat(Files.readString(directory.resolve("config/rmqtt.toml")))
                 .contains("listener.tcp.external.max_packet_size = \"0M\"");
     }

@@ -149,7 +149,7 @@ class ThirdPartySettingsIT {
             Console console = Console.of(broker);
             console.configure(PID, "max_radius", "101");
             broker.awaitLine(line -> line.contains("rejected; restoring its previous values: max_radius = 101"));
-            api.await(CONFIG, answer -> answer.text().contains("\"max_radius\":50"));
+            api.await(CONFIG, answer -> !answer.text().contains("max_radius"));
             console.configure(PID, "max_radius", "80");
             broker.awaitLine(line -> line.contains("max_radius = 80 at run time; persisted in"));
             assertThat(broker.config().resolveSibling("plugins/" + PLUGIN + ".toml"))

@@ -70,6 +70,14 @@ final class Fleet implements AutoCloseable {
         devices().stream().filter(device -> !sleepers.contains(device)).forEach(device -> device.setEnabled(isOnline));
     }
 
+    /** Waits until each offline session has queued messages. */
+    void awaitBacklog() {
+        for (Publisher publisher : publishers) {
+            int count = publisher.acknowledged() + 3;
+            until(publisher + " gets acknowledgements", () -> publisher.acknowledged() >= count);
+        }
+    }
+
     /** Each publisher makes progress, and all that it has had acknowledged arrives, also in the offline sessions. */
     void checkDelivery() {
         sleepers.forEach(sleeper -> sleeper.setEnabled(true));

@@ -3,8 +3,11 @@ package org.rmqtt.itest.rehearsal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
 import org.rmqtt.itest.fixture.BrokerProcess;
@@ -111,6 +114,8 @@ final class NodeSteps {
     static void restore(Stage stage) throws Exception {
         Site site = stage.site();
         Node first = stage.anyNode();
+        List<Long> ids = ids(site);
+        stage.fleet().awaitBacklog();
         stage.fleet().setOnline(false);
         first.api().await("/clients?connected=true", clients -> !clients.text().contains("$tenant"));
         site.nodes.forEach(Site::awaitReplicated);
@@ -134,6 +139,17 @@ final class NodeSteps {
             site.start(node);
         }
         site.nodes.forEach(Site::awaitReplicated);
+        assertThat(ids(site))
+                .as("node ids, by which the backup names the replicas")
+                .isEqualTo(ids);
         stage.fleet().setOnline(true);
+    }
+
+    private static List<Long> ids(Site site) throws IOException {
+        List<Long> ids = new ArrayList<>();
+        for (Node node : site.nodes) {
+            ids.add(node.id());
+        }
+        return ids;
     }
 }
