@@ -35,7 +35,7 @@ class OtlpSettingsTest {
     @CsvSource({
         "localhost:4318, a URL such as http://host:port or https://host:port",
         "grpc://localhost:4317, a URL such as http://host:port or https://host:port",
-        "http://localhost/v1?a=b, http://host:port/path",
+        "http://localhost/v1#a, http://host:port/path",
         "http://local host/, an http:// or https:// URL with a host"
     })
     void anEndpointIsAPlainHttpAddress(String endpoint, String expected) {
@@ -48,6 +48,7 @@ class OtlpSettingsTest {
     @CsvSource({
         "https://ann:s3cret@localhost/v1, put them in headers",
         "https://ann:s3cret@my_host/v1, put them in headers",
+        "https://localhost/v1?key=s3cret, endpoint = ...: it must be http://host:port/path",
         "https://ann:s3cret^@localhost/v1, endpoint = ...: it must be an http:// or https:// URL",
         "https://ann:s3cret/1@localhost/v1?a, endpoint = ...: it must be an http:// or https:// URL"
     })

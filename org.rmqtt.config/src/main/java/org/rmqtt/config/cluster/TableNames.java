@@ -3,10 +3,12 @@ package org.rmqtt.config.cluster;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.SettingsLog.Change;
@@ -164,12 +166,13 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
         }));
         List<Named> named = named();
         Map<Named, Integer> here = new HashMap<>();
+        Set<String> claimed = new HashSet<>();
         for (Named table : named) {
-            Map<String, Integer> unclaimed = indexes.computeIfAbsent(table.list, list -> new HashMap<>());
             table.names.stream()
-                    .filter(unclaimed::containsKey)
+                    .map(indexes.getOrDefault(table.list, Map.of())::get)
+                    .filter(index -> index != null && claimed.add(table.list + "." + index))
                     .findFirst()
-                    .ifPresent(name -> here.put(table, unclaimed.remove(name)));
+                    .ifPresent(index -> here.put(table, index));
         }
         named.stream()
                 .filter(table -> !here.containsKey(table) && table.names.contains(ADDED))

@@ -41,7 +41,7 @@ public final class PluginCatalog {
     /** The sections of {@code rmqtt.toml} that shipped bundles declare; filled with {@link #shipped}. */
     private final Map<String, Declaration> sections = new TreeMap<>();
 
-    private PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
+    PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
         jars = bundles.filter(jar -> jar.name().startsWith(OURS)
                         && !jar.name().startsWith(LIBRARIES)
                         && jar.name().endsWith(".jar"))

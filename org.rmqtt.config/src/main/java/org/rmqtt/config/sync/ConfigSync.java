@@ -34,6 +34,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.InstalledBundle;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Problem;
@@ -94,8 +95,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
-        catalog = PluginCatalog.inFolder(
-                context.getProperty(PluginCatalog.FOLDER), context.getProperty(PluginCatalog.DEPLOYED));
+        catalog = InstalledBundle.catalog(context);
         installer = new Installer(admin, new Defaults(context));
         keystore = new HttpKeystore(data);
         httpPort = new HttpPortWatch(context);
@@ -153,6 +153,8 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             report(store.loaded(), List.of());
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("{}", e.getMessage());
+        } catch (RuntimeException e) {
+            LOG.error("Failed to load the configuration", e);
         }
     }
 

@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.key.InstalledBundle;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
@@ -19,8 +20,7 @@ public final class PluginKeys implements KeyCatalog {
     /** For the bundles that the launcher has. */
     @Activate
     public PluginKeys(BundleContext context) {
-        catalog = PluginCatalog.inFolder(
-                context.getProperty(PluginCatalog.FOLDER), context.getProperty(PluginCatalog.DEPLOYED));
+        catalog = InstalledBundle.catalog(context);
     }
 
     private Section of(String plugin) {

@@ -55,6 +55,8 @@ public final class TestCatalog {
 
         boolean tcp__keepalive() default true;
 
+        boolean proxy__protocol() default false;
+
         boolean allow__anonymous() default false;
 
         String ticket__secret__file() default "";
