@@ -27,7 +27,8 @@ class JoinHeartbeatTest {
         List<Object> receivers = new ArrayList<>();
         Environment env = fake(Environment.class, (method, arguments) -> {
             timers.add((Runnable) arguments[0]);
-            return new CompletableFuture<Void>();
+            Object timer = new CompletableFuture<Void>();
+            return timer;
         });
         PeerNetwork network = fake(PeerNetwork.class, (method, arguments) -> {
             if (method.equals("ask")) {

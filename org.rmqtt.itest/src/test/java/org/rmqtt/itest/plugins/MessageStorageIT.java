@@ -77,6 +77,9 @@ class MessageStorageIT {
         try (Client client = Client.durable("durable", broker.port())) {
             client.subscribe("kept", 1);
             assertThat(client.next()).isEqualTo("kept=one");
+            // the library sends PUBACK after its callback, and without it the broker would retransmit
+            client.subscribe("acknowledged", 0);
+            assertThat(client.publish("acknowledged", "yes", 0).next()).isEqualTo("acknowledged=yes");
         }
         try (Client again = Client.durable("durable", broker.port())) {
             assertThat(again.sessionPresent()).isTrue();
