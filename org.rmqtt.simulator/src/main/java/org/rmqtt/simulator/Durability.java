@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,9 +15,11 @@ import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.simulator.world.Coverage;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
 
 /**
  * Checks what the histories seldom show, since only crashes at the right moment would turn it into a loss: that each acknowledged
@@ -41,7 +44,7 @@ final class Durability {
 
     void watch() {
         cluster.nodes().forEach(node -> node.disk().onDurable(bytes -> note(node.id(), bytes)));
-        clients.forEach(client -> client.onAcknowledged(this::check));
+        clients.forEach(client -> client.onAcknowledged(message -> check(client, message)));
         compareReplicas();
     }
 
@@ -56,9 +59,14 @@ final class Durability {
         }
     }
 
-    private void check(Published message) {
+    /** A node without its storage plug-in confirms from memory, so it counts for the messages that were in flight meanwhile. */
+    private void check(SimClient publisher, Published message) {
         cluster.nodes().forEach(node -> node.disk().settle());
-        int disks = synced.getOrDefault(message.text(), Set.of()).size();
+        Set<Long> nodes = synced.getOrDefault(message.text(), Set.of());
+        long sentMillis = publisher.firstSentMillis(message);
+        long disks = cluster.nodes().stream()
+                .filter(node -> nodes.contains(node.id()) || node.hasRunWithoutStorageSince(sentMillis))
+                .count();
         if (disks < cluster.settings().policy().minReplicas()) {
             new History(clients).stillAwaiting(message).ifPresent(subscriber -> {
                 throw new AssertionError("not durable: '" + message.text() + "' was acknowledged on " + disks
@@ -81,7 +89,19 @@ final class Durability {
                                 compare(session, place, cluster.node(follower).broker()));
             }
         }
+        cluster.nodes().stream().map(SimNode::broker).filter(Objects::nonNull).forEach(this::noteEviction);
         cluster.scheduler().afterMillis(COMPARE_MILLIS, this::compareReplicas);
+    }
+
+    private void noteEviction(Broker broker) {
+        if (!cluster.coverage().reached().contains(Coverage.EVICTION)
+                && clients.stream()
+                        .map(client -> broker.registry().get(client.id()))
+                        .filter(session -> session != null && session.inbox().log() != null)
+                        .flatMap(session -> session.inbox().log().records().all().stream())
+                        .anyMatch(record -> record.content() == null)) {
+            cluster.coverage().add(Coverage.EVICTION);
+        }
     }
 
     private static void compare(Session session, InboxPlace place, Broker follower) {

@@ -51,16 +51,14 @@ final class History {
     /** A persistent subscriber that is due a message and has not received it. */
     Optional<SimClient> stillAwaiting(Published message) {
         return persistentSubscribers()
-                .filter(client ->
-                        wants(client, message.topic()) && !client.received().contains(message.text()))
+                .filter(client -> wants(client, message.topic()) && !client.hasReceived(message.text()))
                 .findFirst();
     }
 
     private Optional<String> missedBy(SimClient subscriber) {
-        Set<String> received = new HashSet<>(subscriber.received());
         for (SimClient publisher : clients) {
             for (Published message : publisher.acknowledged()) {
-                if (wants(subscriber, message.topic()) && !received.contains(message.text())) {
+                if (!subscriber.hasReceived(message.text()) && wants(subscriber, message.topic())) {
                     return Optional.of("lost: " + subscriber.id() + " never got '" + message.text() + "'");
                 }
             }
@@ -74,7 +72,7 @@ final class History {
                 if (visit.isAccepted()
                         && !visit.isGraceful()
                         && !visit.metFullStorage()
-                        && !received.contains(publisher.willText(i))) {
+                        && !subscriber.hasReceived(publisher.willText(i))) {
                     return Optional.of("lost will: " + subscriber.id() + " never got '" + publisher.willText(i) + "'");
                 }
             }

@@ -55,7 +55,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--verbose", description = "Prints every fault, command, log line and packet.")
     private boolean isVerbose;
 
-    @Option(names = "--coverage", description = "Prints how many runs have reached each log line of the broker.")
+    @Option(
+            names = "--coverage",
+            description = "Prints how many runs have reached each rare path and log line of the broker.")
     private boolean showsCoverage;
 
     @Option(names = "--help", usageHelp = true, description = "Prints this help.")
@@ -96,7 +98,7 @@ public final class Simulate implements Callable<Integer> {
             Simulation.Result result = (isVerbose ? simulation.narrateTo(out::println) : simulation).run();
             hash = Dice.mix(hash) ^ result.traceHash();
             deliveries += result.deliveries();
-            result.reached().keySet().forEach(line -> reached.merge(line, 1, Integer::sum));
+            result.reached().forEach(line -> reached.merge(line, 1, Integer::sum));
             if (result.failure() != null) {
                 failed++;
                 report(seed + done, kinds, result, !isVerbose && failed <= MAX_SHRUNK);

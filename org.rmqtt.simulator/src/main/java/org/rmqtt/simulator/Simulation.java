@@ -14,6 +14,7 @@ import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -55,9 +56,9 @@ public final class Simulation {
      *
      * @param failure null if the run has passed
      * @param faults how many faults its schedule has, skipped ones included
-     * @param reached how often each log line has occurred
+     * @param reached the rare paths that it has reached
      */
-    public record Result(Throwable failure, long traceHash, int faults, int deliveries, Map<String, Integer> reached) {
+    public record Result(Throwable failure, long traceHash, int faults, int deliveries, Set<String> reached) {
         /** The kind of the failure, without its details; empty if there is none. */
         public String kind() {
             String message = failure == null ? "" : String.valueOf(failure.getMessage());
@@ -75,9 +76,10 @@ public final class Simulation {
         SimCluster.Settings settings = new SimCluster.Settings(
                 nodes,
                 Duration.ofMillis(dice.pick(List.of(2000, 5000))),
-                dice.oneIn(4) ? 512 << 10 : 64 << 20,
+                dice.pick(List.of(256 << 10, 256 << 10, 512 << 10, 1 << 20, 64 << 20)),
                 dice.oneIn(3) ? 32 << 20 : 256 << 20,
-                dice.pick(POLICIES).forMembers(nodes));
+                dice.pick(POLICIES).forMembers(nodes),
+                Limits.draw(dice));
         this.cluster = new SimCluster(dice.next(), settings);
         this.scheduler = cluster.scheduler();
         scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
@@ -91,10 +93,7 @@ public final class Simulation {
         }
         this.budget = new FaultBudget(cluster);
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
-        // without its storage plug-in a node acknowledges from memory
-        if (!swarm.contains(FaultKind.STORAGE_RESTART)) {
-            new Durability(cluster, workload.clients()).watch();
-        }
+        new Durability(cluster, workload.clients()).watch();
         long start = 0;
         int target = 0;
         for (int i = dice.between(2, 8); i > 0; i--) {
@@ -133,7 +132,12 @@ public final class Simulation {
         int deliveries = workload.clients().stream()
                 .mapToInt(client -> client.deliveries().size())
                 .sum();
-        return new Result(failure, scheduler.traceHash(), faults.size(), deliveries, cluster.reached());
+        return new Result(
+                failure,
+                scheduler.traceHash(),
+                faults.size(),
+                deliveries,
+                cluster.coverage().reached());
     }
 
     private void injectFaults() {

@@ -14,7 +14,11 @@ import org.rmqtt.simulator.world.SimNode;
 final class Workload {
     private static final long TICK_MILLIS = 200;
     private static final long CONNECT_TIMEOUT_MILLIS = 15_000;
-    private static final int MAX_MESSAGES = 700;
+    private static final int MAX_MESSAGES = 1000;
+
+    /** Above the sizes from which the broker stores and accounts a payload separately. */
+    private static final int LARGE_PAYLOAD = 20_000;
+
     private static final List<QoS> RELIABLE = List.of(QoS.AT_LEAST_ONCE, QoS.EXACTLY_ONCE, QoS.EXACTLY_ONCE);
 
     private final SimCluster cluster;
@@ -42,6 +46,9 @@ final class Workload {
         /** It stays where it is until a command concerns it. */
         final boolean isSedentary = dice.oneIn(3);
 
+        /** It is offline most of the time, and leaves again before it has drained its backlog. */
+        boolean isSleeper;
+
         Actor(SimClient client) {
             this.client = client;
         }
@@ -53,6 +60,10 @@ final class Workload {
                     && now - client.visits().get(client.visits().size() - 1).startMillis() > CONNECT_TIMEOUT_MILLIS;
             if (isLate || now - heardMillis > patienceMillis) {
                 client.close();
+            }
+            if (isSleeper && isActive && client.isConnected() && dice.oneIn(2)) {
+                client.close();
+                offlineUntil = now + dice.between(2000, 20_000);
             }
             if (!client.hasSocket() && (now >= offlineUntil || !isActive)) {
                 connect();
@@ -85,12 +96,16 @@ final class Workload {
         this.cluster = cluster;
         this.scheduler = cluster.scheduler();
         this.dice = dice;
-        this.maxPayload = dice.pick(List.of(0, 0, 1500, 6000));
+        this.maxPayload = dice.pick(List.of(0, 1500, 3000, 6000, 6000));
         for (int i = dice.between(1, 4); i > 0; i--) {
             SimClient subscriber = add("sub" + i, false);
             subscriber.subscribe(dice.oneIn(4) ? "t/0" : "t/#", dice.pick(RELIABLE));
             subscriber.subscribe("will/#", dice.pick(RELIABLE));
             subscriber.subscribe("later/#", dice.pick(RELIABLE));
+        }
+        for (int i = dice.oneIn(6) ? 0 : dice.between(1, 2); i > 0; i--) {
+            add("sleeper" + i, false).subscribe(dice.oneIn(2) ? "t/0" : "t/#", dice.pick(RELIABLE));
+            actors.get(actors.size() - 1).isSleeper = true;
         }
         for (int i = dice.between(0, 2); i > 0; i--) {
             add("clean" + i, true).subscribe("t/#", QoS.EXACTLY_ONCE);
@@ -125,7 +140,7 @@ final class Workload {
 
     private void tick() {
         actors.forEach(actor -> actor.tick(scheduler.millis()));
-        if (isActive && dice.oneIn(4)) {
+        if (isActive && dice.oneIn(3)) {
             burst();
         }
         if (isActive && dice.oneIn(8)) {
@@ -215,9 +230,12 @@ final class Workload {
             String text = publisher.id() + " q" + qos.value() + " " + ++messages + ".";
             boolean retain = dice.oneIn(10);
             String prefix = retain ? "retained/" : dice.oneIn(15) ? "$delayed/" + dice.between(1, 8) + "/later/" : "t/";
-            publisher.publish(
-                    new SimClient.Published(prefix + dice.below(2), text, qos, retain, dice.below(maxPayload + 1)));
+            publisher.publish(new SimClient.Published(prefix + dice.below(2), text, qos, retain, payloadSize()));
         }
+    }
+
+    private int payloadSize() {
+        return dice.below((maxPayload > 0 && dice.oneIn(40) ? LARGE_PAYLOAD : maxPayload) + 1);
     }
 
     /** Publishes one more message that all subscribers want, and returns its publisher. */

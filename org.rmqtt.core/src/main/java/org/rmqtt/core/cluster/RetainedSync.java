@@ -162,7 +162,11 @@ final class RetainedSync {
     }
 
     private void send(long node, Comparison comparison, Iterator<Copy> copies) {
-        for (int i = 0; i < BATCH && copies.hasNext() && !hub.lanes(loop).isFull(node); i++) {
+        for (int i = 0;
+                i < hub.env().batchLimit(BATCH)
+                        && copies.hasNext()
+                        && !hub.lanes(loop).isFull(node);
+                i++) {
             RetainedProto proto = RetainedCopies.encode(copies.next());
             hub.lanes(loop).send(node, ItemProto.newBuilder().setRetained(proto).build());
         }

@@ -168,6 +168,11 @@ public final class ClusterClock implements Environment {
     }
 
     @Override
+    public int batchLimit(int standard) {
+        return base.batchLimit(standard);
+    }
+
+    @Override
     public ScheduledExecutorService newExecutor(String name, int threads) {
         return base.newExecutor(name, threads);
     }

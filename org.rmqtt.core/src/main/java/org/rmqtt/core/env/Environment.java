@@ -35,6 +35,14 @@ public interface Environment {
     /** The largest heap that this process may have. */
     long maxHeapBytes();
 
+    /**
+     * The value to use for a limit that only splits work, such as the size of a batch. The simulator lowers it, down to 1, so that
+     * little data reaches the code that handles several batches.
+     */
+    default int batchLimit(int standard) {
+        return standard;
+    }
+
     /** A new executor. With one thread it runs tasks in order. After its shutdown it discards them. */
     ScheduledExecutorService newExecutor(String name, int threads);
 

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
@@ -38,9 +39,10 @@ final class Follower {
     private Map<Long, StoredRecord> read = Map.of();
 
     private boolean isReading;
-    private final Portion portion = new Portion();
+    private final Portion portion;
 
-    private Follower(long node, long incarnation, int begin, long nextNumber) {
+    private Follower(long node, long incarnation, int begin, long nextNumber, Environment env) {
+        this.portion = new Portion(env);
         this.node = node;
         this.incarnation = incarnation;
         this.begin = begin;
@@ -48,13 +50,13 @@ final class Follower {
     }
 
     /** A follower that has exactly the records that the log has now. */
-    static Follower inSync(long node, long incarnation, InboxLog log) {
-        return new Follower(node, incarnation, ReplicaStore.FOLLOW, log.lastNumber() + 1);
+    static Follower inSync(long node, long incarnation, InboxLog log, Environment env) {
+        return new Follower(node, incarnation, ReplicaStore.FOLLOW, log.lastNumber() + 1, env);
     }
 
     /** A follower whose replica is replaced as a whole. */
-    static Follower fromScratch(long node, long incarnation) {
-        return new Follower(node, incarnation, ReplicaStore.ANEW, 1);
+    static Follower fromScratch(long node, long incarnation, Environment env) {
+        return new Follower(node, incarnation, ReplicaStore.ANEW, 1, env);
     }
 
     /** A record has been removed from the log. */

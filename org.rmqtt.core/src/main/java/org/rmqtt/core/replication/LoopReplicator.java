@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
@@ -22,7 +23,7 @@ import org.rmqtt.wire.CopyChangeProto;
 /** Streams the changes of the inboxes of one loop to their followers, in one batch for each node and turn. Confined to the loop. */
 public final class LoopReplicator {
     /** A node with so many bytes in flight gets more when it has synced some. */
-    private static final long MAX_IN_FLIGHT = 4L * 1024 * 1024;
+    private static final int MAX_IN_FLIGHT = 4 * 1024 * 1024;
 
     private static final int MAX_CHANGE_BYTES = 256 * 1024;
     private static final int MAX_BATCH_BYTES = 1024 * 1024;
@@ -62,6 +63,10 @@ public final class LoopReplicator {
     /** The loop. */
     public SessionLoop loop() {
         return loop;
+    }
+
+    Environment env() {
+        return node.env();
     }
 
     long incarnation(long target) {
@@ -135,7 +140,8 @@ public final class LoopReplicator {
     }
 
     private void write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches) {
-        if (bytesInFlight.getOrDefault(new NodeRef(follower.node, follower.incarnation), 0L) > MAX_IN_FLIGHT
+        if (bytesInFlight.getOrDefault(new NodeRef(follower.node, follower.incarnation), 0L)
+                        > env().batchLimit(MAX_IN_FLIGHT)
                 || !link.hears(follower.node)) {
             blocked.add(inbox);
             return;
@@ -144,7 +150,7 @@ public final class LoopReplicator {
                 .setInbox(inbox.place().id())
                 .setTerm(inbox.term())
                 .setSettled(inbox.log().committed() >= 0);
-        long position = follower.write(change, MAX_CHANGE_BYTES, inbox);
+        long position = follower.write(change, env().batchLimit(MAX_CHANGE_BYTES), inbox);
         if (position == Follower.LATER && change.getBegin() == 0 && change.getRecordsCount() == 0) {
             return;
         }
@@ -159,7 +165,7 @@ public final class LoopReplicator {
         } else if (position == Follower.MORE) {
             flushSoon(inbox);
         }
-        if (batch.bytes > MAX_BATCH_BYTES) {
+        if (batch.bytes > env().batchLimit(MAX_BATCH_BYTES)) {
             send(follower.node, batches.remove(follower.node));
         }
     }
@@ -184,7 +190,7 @@ public final class LoopReplicator {
             readFrom = journal;
             reading = 0;
         }
-        if (journal == null || reading == MAX_READING) {
+        if (journal == null || reading == env().batchLimit(MAX_READING)) {
             blocked.add(inbox);
             return false;
         }

@@ -99,7 +99,7 @@ public final class ReplicaJournal {
         store.relocate(replica, set -> records.addAll(set.all()));
 
         List<StoredRecord> read = new ArrayList<>();
-        Portion portion = new Portion();
+        Portion portion = new Portion(env);
         long bytes = 0;
         for (int from = 0; from < records.size(); ) {
             int to = Math.min(records.size(), from + portion.count());

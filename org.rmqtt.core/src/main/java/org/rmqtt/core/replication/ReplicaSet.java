@@ -80,7 +80,7 @@ public final class ReplicaSet implements InboxLog.Followers {
 
     /** Adds a node that has exactly the records of the log; {@code hasSynced} if it is known to have them on disk. */
     void addInSync(long node, boolean hasSynced) {
-        Follower follower = Follower.inSync(node, replicator.incarnation(node), log);
+        Follower follower = Follower.inSync(node, replicator.incarnation(node), log, replicator.env());
         follower.matchPosition = hasSynced ? log.position() : -1;
         followers.add(follower);
     }
@@ -223,7 +223,7 @@ public final class ReplicaSet implements InboxLog.Followers {
         for (long node : wanted) {
             // a new primary does not fill replicas that are about to be left out
             if (node != own && follower(node) == null && (place.copies().contains(own) || catchingUp.contains(node))) {
-                followers.add(Follower.fromScratch(node, replicator.incarnation(node)));
+                followers.add(Follower.fromScratch(node, replicator.incarnation(node), replicator.env()));
                 replicator.flushSoon(this);
             }
         }

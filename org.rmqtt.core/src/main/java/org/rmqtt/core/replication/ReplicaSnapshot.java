@@ -15,7 +15,7 @@ public final class ReplicaSnapshot {
     private final Replica replica;
     private final int version;
     private final List<RecordRef> records;
-    private final Portion portion = new Portion();
+    private final Portion portion;
     private int from;
 
     /** Receives the records, the oldest first. */
@@ -25,7 +25,8 @@ public final class ReplicaSnapshot {
         void take(List<StoredRecord> records, boolean isLast);
     }
 
-    ReplicaSnapshot(ReplicaStore store, Replica replica) {
+    ReplicaSnapshot(ReplicaStore store, Replica replica, Portion portion) {
+        this.portion = portion;
         this.store = store;
         this.replica = replica;
         this.version = replica.version;

@@ -17,6 +17,7 @@ import org.rmqtt.core.inbox.Owner;
 import org.rmqtt.core.inbox.ReceivedRecord;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.Portion;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
@@ -213,7 +214,7 @@ public final class ReplicaStore {
                 place.surrender.add(() -> snapshot(id, taker));
                 waits[0] = true;
             } else if (place.held != null) {
-                found[0] = new ReplicaSnapshot(this, place.held);
+                found[0] = new ReplicaSnapshot(this, place.held, new Portion(node.env()));
             }
             return place;
         });

@@ -39,11 +39,11 @@ final class ClientQueue implements Iterable<Queued> {
     private Far far;
 
     /** What comes behind the first messages. */
-    private static final class Far {
+    private final class Far {
         EvictedQueue shelf;
         WaitingLine late;
         Reading reading;
-        final Portion portion = new Portion();
+        final Portion portion = new Portion(journal().node().env());
         /** Of those that have been left to the journal; what it had from the start is not known, and does not count. */
         long bytes;
 

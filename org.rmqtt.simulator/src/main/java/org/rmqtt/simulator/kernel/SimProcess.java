@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntUnaryOperator;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.core.env.Environment;
@@ -26,6 +27,7 @@ public final class SimProcess implements Environment, SessionLoops {
     private final List<SimExecutor> threads = new ArrayList<>();
     private final List<SimLoop> loops = new ArrayList<>();
     private final SimExecutor timer;
+    private IntUnaryOperator batchLimits = IntUnaryOperator.identity();
     private long clockOffsetMillis;
     private boolean isPaused;
     private boolean isAlive = true;
@@ -109,6 +111,11 @@ public final class SimProcess implements Environment, SessionLoops {
         clockOffsetMillis = millis;
     }
 
+    /** Sets what {@link #batchLimit} returns. */
+    public void setBatchLimits(IntUnaryOperator limits) {
+        batchLimits = limits;
+    }
+
     boolean blockUntil(BooleanSupplier condition, long timeoutMillis) {
         boolean isOwnThread = scheduler.current != null && scheduler.current.process == this;
         scheduler.runUntil(() -> !isAlive || condition.getAsBoolean(), timeoutMillis);
@@ -146,6 +153,11 @@ public final class SimProcess implements Environment, SessionLoops {
     @Override
     public long maxHeapBytes() {
         return HEAP_BYTES;
+    }
+
+    @Override
+    public int batchLimit(int standard) {
+        return batchLimits.applyAsInt(standard);
     }
 
     @Override

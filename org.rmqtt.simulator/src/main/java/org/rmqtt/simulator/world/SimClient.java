@@ -4,6 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -50,6 +52,8 @@ public final class SimClient {
     private final List<Subscribe.Entry> subscriptions = new ArrayList<>();
     private final List<Delivery> deliveries = new ArrayList<>();
     private final List<Published> acknowledged = new ArrayList<>();
+    private final Set<String> receivedTexts = new HashSet<>();
+    private final Map<String, Long> firstSentMillis = new HashMap<>();
     private final List<Visit> visits = new ArrayList<>();
     private QoS willQos;
     private int lastPacketId;
@@ -267,6 +271,7 @@ public final class SimClient {
     private void pump() {
         while (isConnected() && !backlog.isEmpty() && inFlight.size() < WINDOW) {
             Outgoing next = backlog.remove();
+            firstSentMillis.put(next.message.text(), cluster.scheduler().millis());
             if (next.message.qos() == QoS.AT_MOST_ONCE) {
                 write(packet(0, next.message, false));
                 continue;
@@ -415,6 +420,7 @@ public final class SimClient {
         String text = text(publish.payload());
         cluster.scheduler().trace(text.hashCode() * 31L + packetId);
         if (publish.qos() != QoS.EXACTLY_ONCE || unreleased.add(packetId)) {
+            receivedTexts.add(text);
             deliveries.add(new Delivery(publish.topic(), text, publish.qos(), packetId, visits.size() - 1));
         }
         if (publish.qos() != QoS.AT_MOST_ONCE) {
@@ -475,6 +481,16 @@ public final class SimClient {
     /** The texts of {@link #deliveries}. */
     public List<String> received() {
         return deliveries.stream().map(Delivery::text).toList();
+    }
+
+    /** Whether it has received a message with this text. */
+    public boolean hasReceived(String text) {
+        return receivedTexts.contains(text);
+    }
+
+    /** When it first sent one of its messages. */
+    public long firstSentMillis(Published message) {
+        return firstSentMillis.get(message.text());
     }
 
     /** Its messages that the broker has acknowledged. */

@@ -3,8 +3,6 @@ package org.rmqtt.simulator.world;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -28,7 +26,7 @@ public final class SimCluster {
     private final SimNetwork network;
     private final SimLog log;
     private final List<SimNode> nodes;
-    private final Map<String, Integer> reached = new TreeMap<>();
+    private final Coverage coverage = new Coverage();
     private Consumer<String> narrator;
     private long connections;
     private boolean expectsDamage;
@@ -42,7 +40,13 @@ public final class SimCluster {
      * @param memoryBytes the memory for messages on each node
      * @param journalBytes the quota of each journal
      */
-    public record Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes, ReplicaPolicy policy) {
+    public record Settings(
+            int nodes, Duration downTimeout, long memoryBytes, long journalBytes, ReplicaPolicy policy, Limits limits) {
+        /** With the standard limits. */
+        public Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes, ReplicaPolicy policy) {
+            this(nodes, downTimeout, memoryBytes, journalBytes, policy, Limits.STANDARD);
+        }
+
         /** With the default number of replicas. */
         public Settings(int nodes, Duration downTimeout, long memoryBytes, long journalBytes) {
             this(nodes, downTimeout, memoryBytes, journalBytes, ReplicaPolicy.DEFAULT);
@@ -65,7 +69,7 @@ public final class SimCluster {
                     usual.subscribeAckAll(),
                     usual.subscribeAckLimit(),
                     usual.handoverLimit(),
-                    new PeerSettings(usual.peers().batchSize(), usual.peers().windowFrames(), downTimeout.toNanos()),
+                    new PeerSettings(limits.frameItems(), limits.windowFrames(), downTimeout.toNanos()),
                     policy,
                     usual.drainsOnStop());
         }
@@ -76,15 +80,15 @@ public final class SimCluster {
         this.scheduler = new Scheduler(seed);
         this.settings = settings;
         List<Long> ids = LongStream.rangeClosed(1, settings.nodes()).boxed().toList();
-        this.network = new SimNetwork(scheduler, ids);
+        this.network = new SimNetwork(scheduler, ids, coverage);
         this.log = new SimLog(scheduler, network, ids);
         this.nodes = ids.stream().map(id -> new SimNode(this, id)).toList();
         SimLogging.use(this::onLogLine);
     }
 
     private void onLogLine(Level level, String template, Supplier<String> text, Throwable cause) {
-        if (level != Level.DEBUG && !template.startsWith("Client")) {
-            reached.merge(template, 1, Integer::sum);
+        if (level != Level.DEBUG) {
+            coverage.onLogLine(template);
         }
         if (narrator != null) {
             note(level + " " + text.get());
@@ -135,9 +139,9 @@ public final class SimCluster {
         }
     }
 
-    /** How often each log line has been written, by its template: these mark the rare paths. */
-    public Map<String, Integer> reached() {
-        return reached;
+    /** The rare paths that this run has reached. */
+    public Coverage coverage() {
+        return coverage;
     }
 
     /** Starts all nodes, and runs until each accepts clients. */

@@ -29,6 +29,7 @@ public final class SimDisk {
 
     private final Scheduler scheduler;
     private final Dice dice;
+    private final Coverage coverage;
     private final Map<String, SimFile> files = new TreeMap<>();
     private final int syncMicros;
     private int slowMillis;
@@ -69,8 +70,8 @@ public final class SimDisk {
         }
     }
 
-    /** An empty disk. */
-    public SimDisk(Scheduler scheduler) {
+    SimDisk(Scheduler scheduler, Coverage coverage) {
+        this.coverage = coverage;
         this.scheduler = scheduler;
         this.dice = scheduler.dice().split();
         this.syncMicros = dice.between(100, 4000);
@@ -211,17 +212,18 @@ public final class SimDisk {
     }
 
     /** The real journal on this disk, with its threads in a process. */
-    public DiskJournal openJournal(SimProcess process, long quotaBytes) {
+    public DiskJournal openJournal(SimProcess process, long quotaBytes, long segmentBytes) {
         return new DiskJournal(
                 Directory::new,
                 process.maxHeapBytes() / 16,
                 quotaBytes,
+                segmentBytes,
                 name -> name.equals("rmqtt-journal") ? process.newBlockingThread(name) : process.newThread(name));
     }
 
     /** The journal records that are durable now, oldest first. Reads a copy of the files. */
     public List<byte[]> durableRecords() {
-        SimDisk copy = new SimDisk(scheduler);
+        SimDisk copy = new SimDisk(scheduler, new Coverage());
         files.forEach((name, file) -> {
             file.settle(scheduler.now());
             SimFile twin = copy.new SimFile();
@@ -231,7 +233,7 @@ public final class SimDisk {
         SimProcess reader = new SimProcess(scheduler, "reader", 0);
         List<byte[]> records = new ArrayList<>();
         try {
-            copy.openJournal(reader, CAPACITY).recover((number, record) -> records.add(record));
+            copy.openJournal(reader, CAPACITY, CAPACITY).recover((number, record) -> records.add(record));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } finally {
@@ -328,6 +330,9 @@ public final class SimDisk {
 
         @Override
         public void rename(String from, String to) {
+            if (to.endsWith(".segment")) {
+                coverage.add(Coverage.COMPACTION);
+            }
             files.put(to, files.remove(from));
         }
 

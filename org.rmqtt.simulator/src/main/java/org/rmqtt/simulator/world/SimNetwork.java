@@ -27,6 +27,7 @@ public final class SimNetwork {
 
     private final Scheduler scheduler;
     private final Dice dice;
+    private final Coverage coverage;
     private final int latencyMicros;
 
     /** How many faults cut the path from one node to another. */
@@ -40,7 +41,8 @@ public final class SimNetwork {
     private final Map<Long, Port> ports = new TreeMap<>();
     private final List<Long> nodeIds;
 
-    SimNetwork(Scheduler scheduler, List<Long> nodeIds) {
+    SimNetwork(Scheduler scheduler, List<Long> nodeIds, Coverage coverage) {
+        this.coverage = coverage;
         this.scheduler = scheduler;
         this.nodeIds = nodeIds;
         this.dice = scheduler.dice().split();
@@ -288,6 +290,7 @@ public final class SimNetwork {
                 }
                 return false;
             }
+            coverage.onFrame(lane, frame);
             Port target = peer;
             SimLoop loop = peerLoop;
             open.frames()

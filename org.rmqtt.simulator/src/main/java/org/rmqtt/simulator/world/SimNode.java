@@ -25,6 +25,9 @@ public final class SimNode {
     private final Dice dice;
     private int starts;
 
+    /** When the node last had its storage plug-in stopped, in milliseconds; -1 if it never had. */
+    private long lastWithoutStorage = -1;
+
     /** Null while no process runs. */
     private Life life;
 
@@ -43,9 +46,12 @@ public final class SimNode {
         SimLog.Server server;
         boolean listens;
         boolean isChanging;
+        boolean isStorageStopped;
         int pauses;
 
         void boot(boolean isStandalone) {
+            long salt = dice.next();
+            process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
             broker = new Broker(process, id, process);
             broker.memory().setLimit(cluster.settings().memoryBytes());
             attachJournal();
@@ -75,14 +81,28 @@ public final class SimNode {
         }
 
         void attachJournal() {
-            journal = disk.openJournal(process, cluster.settings().journalBytes());
+            journal = disk.openJournal(
+                    process,
+                    cluster.settings().journalBytes(),
+                    cluster.settings().limits().segmentBytes());
             try {
                 broker.journal().use(journal);
+                noteStorageBack();
             } catch (IOException e) {
                 // only a full disk does that; a supervisor would start the process again
                 cluster.scheduler().after(0, this::failToStart);
                 process.await(new CompletableFuture<>(), Long.MAX_VALUE);
             }
+        }
+
+        private void noteStorageBack() {
+            lastWithoutStorage = isStorageStopped ? cluster.scheduler().millis() : lastWithoutStorage;
+            isStorageStopped = false;
+        }
+
+        void stopStorage() {
+            isStorageStopped = true;
+            detachJournal();
         }
 
         private void failToStart() {
@@ -128,6 +148,7 @@ public final class SimNode {
         void end(boolean isNoticed) {
             if (life == this) {
                 life = null;
+                noteStorageBack();
                 process.kill();
                 Optional.ofNullable(server).ifPresent(SimLog.Server::stop);
                 Optional.ofNullable(port).ifPresent(open -> open.close(isNoticed));
@@ -140,7 +161,7 @@ public final class SimNode {
         this.cluster = cluster;
         this.id = id;
         this.dice = cluster.scheduler().dice().split();
-        this.disk = new SimDisk(cluster.scheduler());
+        this.disk = new SimDisk(cluster.scheduler(), cluster.coverage());
     }
 
     /** The node id. */
@@ -233,6 +254,11 @@ public final class SimNode {
         });
     }
 
+    /** Whether the node has run with its storage plug-in stopped at any time since the given one, in milliseconds. */
+    public boolean hasRunWithoutStorageSince(long millis) {
+        return life != null && life.isStorageStopped || lastWithoutStorage >= millis;
+    }
+
     boolean isStorageFull() {
         return life != null && life.journal != null && !life.journal.trouble().isEmpty();
     }
@@ -308,7 +334,7 @@ public final class SimNode {
     /** The storage plug-in is restarted, which takes so long. */
     public void restartStorage(long millis) {
         change(current -> {
-            current.detachJournal();
+            current.stopStorage();
             current.process.await(new CompletableFuture<>(), millis);
             current.attachJournal();
         });
@@ -316,7 +342,7 @@ public final class SimNode {
 
     /** The storage plug-in is stopped until {@link #startStorage}. */
     public void stopStorage() {
-        change(Life::detachJournal);
+        change(Life::stopStorage);
     }
 
     /** The storage plug-in is started again. */

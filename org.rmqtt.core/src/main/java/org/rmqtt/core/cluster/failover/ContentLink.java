@@ -125,7 +125,7 @@ final class ContentLink {
             for (StoredRecord stored : records) {
                 // release b10a2f72 reads the flag
                 CopyRecordProto record = stored.toWire().setUnsure(true).build();
-                if (bytes > 0 && bytes + record.getRecord().size() > MAX_PART_BYTES) {
+                if (bytes > 0 && bytes + record.getRecord().size() > hub.env().batchLimit(MAX_PART_BYTES)) {
                     hub.lanes(loop).sendContents(toNode, item(part.build()), applied -> {});
                     part.clearRecords();
                     bytes = 0;

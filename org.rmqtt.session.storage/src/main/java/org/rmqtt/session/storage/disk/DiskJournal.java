@@ -54,6 +54,7 @@ public final class DiskJournal implements Journal, Closeable {
 
     private final Opener opener;
     private final long mostWaitingBytes;
+    private final long maxSegmentBytes;
     private final AtomicBoolean isHelped = new AtomicBoolean();
     private final AtomicBoolean isCareDue = new AtomicBoolean();
     private final ScheduledExecutorService writer;
@@ -89,15 +90,20 @@ public final class DiskJournal implements Journal, Closeable {
      * @param mostBytes what it may take on the disk, or 0 for half of the file system
      */
     public DiskJournal(Opener opener, long mostWaitingBytes, long mostBytes) {
-        this(opener, mostWaitingBytes, mostBytes, DiskJournal::newThread);
+        this(opener, mostWaitingBytes, mostBytes, Quota.MOST_SEGMENT_BYTES, DiskJournal::newThread);
     }
 
-    /** The same; {@code threads} makes a single-threaded executor with a name. */
+    /** The same with a limit for the size of segments; {@code threads} makes a single-threaded executor with a name. */
     public DiskJournal(
-            Opener opener, long mostWaitingBytes, long mostBytes, Function<String, ScheduledExecutorService> threads) {
+            Opener opener,
+            long mostWaitingBytes,
+            long mostBytes,
+            long maxSegmentBytes,
+            Function<String, ScheduledExecutorService> threads) {
         this.opener = opener;
         this.mostWaitingBytes = mostWaitingBytes;
         this.mostBytes = mostBytes;
+        this.maxSegmentBytes = maxSegmentBytes;
         this.writer = threads.apply("rmqtt-journal");
         this.readers = threads.apply("rmqtt-journal-read");
         this.care = threads.apply("rmqtt-journal-care");
@@ -269,7 +275,7 @@ public final class DiskJournal implements Journal, Closeable {
     /** False if it must be tried again. */
     private boolean turn() {
         try {
-            groups.turn(quota.segmentBytes());
+            groups.turn(segmentBytes());
             if (!failure.isEmpty()) {
                 LOG.info("The journal is writable again");
                 failure = "";
@@ -290,6 +296,10 @@ public final class DiskJournal implements Journal, Closeable {
 
     // ---- room
 
+    private long segmentBytes() {
+        return Math.min(maxSegmentBytes, quota.segmentBytes());
+    }
+
     private void takeCare(int seconds) {
         if (isCareDue.compareAndSet(false, true)) {
             try {
@@ -304,7 +314,7 @@ public final class DiskJournal implements Journal, Closeable {
         isCareDue.set(false);
         try {
             quota = Quota.of(mostBytes, folder.total());
-            while (!isClosing && store.compact(quota.segmentBytes(), !shortage.isEmpty())) {
+            while (!isClosing && store.compact(segmentBytes(), !shortage.isEmpty())) {
                 measure();
             }
             measure();

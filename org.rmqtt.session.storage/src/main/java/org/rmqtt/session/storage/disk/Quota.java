@@ -8,7 +8,7 @@ package org.rmqtt.session.storage.disk;
  * @param leastFree what it leaves to others
  */
 record Quota(long bytes, long leastFree) {
-    private static final long MOST_SEGMENT_BYTES = 64L * 1024 * 1024;
+    static final long MOST_SEGMENT_BYTES = 64L * 1024 * 1024;
     private static final int SEGMENTS = 16;
 
     /**

@@ -1,0 +1,70 @@
+package org.rmqtt.simulator.world;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.Set;
+import java.util.TreeSet;
+import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.wire.ContentsProto;
+import org.rmqtt.wire.FrameProto;
+import org.rmqtt.wire.ItemProto;
+
+/** The rare paths that a run has reached: the templates of the brokers' log lines, and events for which they log nothing. */
+public final class Coverage {
+    /** A journal has rewritten segments. */
+    public static final String COMPACTION = "[journal compaction]";
+
+    /** A primary has held queued messages on disk only. */
+    public static final String EVICTION = "[queued messages evicted to disk]";
+
+    /** A new primary has fetched an inbox in several parts. */
+    public static final String MULTI_PART_MOVE = "[inbox moved in several parts]";
+
+    /** A follower has caught up in several parts. */
+    public static final String MULTI_PART_CATCH_UP = "[replica caught up in several parts]";
+
+    private static final String CLIENT_PREFIX = "clientid=";
+
+    private final Set<String> reached = new TreeSet<>();
+
+    Coverage() {}
+
+    /** Records that a path was reached. */
+    public void add(String path) {
+        reached.add(path);
+    }
+
+    /** The paths, in alphabetical order. */
+    public Set<String> reached() {
+        return reached;
+    }
+
+    void onLogLine(String template) {
+        if (!template.startsWith(CLIENT_PREFIX) && !template.startsWith("Client")) {
+            add(template);
+        }
+    }
+
+    void onFrame(int lane, byte[] frame) {
+        String path = lane < PeerHub.COPY_LANES ? MULTI_PART_MOVE : MULTI_PART_CATCH_UP;
+        boolean carriesInboxes = lane >= PeerHub.CONTENT_LANES && lane < PeerHub.COPY_LANES + PeerHub.CONTENT_LANES;
+        if (carriesInboxes && !reached.contains(path) && hasIncompletePart(frame)) {
+            add(path);
+        }
+    }
+
+    private static boolean hasIncompletePart(byte[] frame) {
+        try {
+            return FrameProto.parseFrom(frame).getItemsList().stream().anyMatch(Coverage::isIncomplete);
+        } catch (InvalidProtocolBufferException e) {
+            throw new AssertionError("protocol: a node has sent a frame that cannot be decoded", e);
+        }
+    }
+
+    private static boolean isIncomplete(ItemProto item) {
+        ContentsProto contents = item.getContents();
+        return (contents.getRecordsCount() > 0 && !contents.getLast())
+                || item.getCopies().getChangesList().stream()
+                        .anyMatch(
+                                change -> change.getBegin() != 0 && change.getRecordsCount() > 0 && !change.getWhole());
+    }
+}
