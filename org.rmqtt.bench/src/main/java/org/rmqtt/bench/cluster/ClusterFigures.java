@@ -76,6 +76,9 @@ public final class ClusterFigures implements Callable<Integer> {
                     "node.loops of each node; 0 divides the processors among the three nodes, as run/cluster does")
     private int loops;
 
+    @Option(names = "--megabytes", defaultValue = "5000", description = "backlog: size of the queue")
+    private int megabytes;
+
     @Option(names = "--connections", defaultValue = "60", description = "subscribe")
     private int connections;
 
@@ -124,6 +127,11 @@ public final class ClusterFigures implements Callable<Integer> {
             switch (part) {
                 case "subscribe" -> subscribe();
                 case "suback", "counts", "cross", "failover", "reconnect", "rolling" -> plain(part);
+                case "backlog" -> {
+                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys)) {
+                        new BacklogBenchmark(cluster, megabytes).run();
+                    }
+                }
                 case "copies" -> copies();
                 case "durable" -> {
                     copies();

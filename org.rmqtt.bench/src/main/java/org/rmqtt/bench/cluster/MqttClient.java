@@ -106,7 +106,11 @@ final class MqttClient implements AutoCloseable {
 
     /** Sends PUBLISH with QoS 1; the payload is the topic. */
     void publish(String topic) throws IOException {
-        byte[] text = topic.getBytes(StandardCharsets.UTF_8);
+        publish(topic, topic.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** Sends PUBLISH with QoS 1. */
+    void publish(String topic, byte[] text) throws IOException {
         ByteArrayOutputStream body = new ByteArrayOutputStream();
         DataOutputStream data = new DataOutputStream(body);
         data.writeUTF(topic);

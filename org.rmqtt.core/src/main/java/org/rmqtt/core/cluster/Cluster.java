@@ -113,6 +113,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 hub,
                 parts.log(),
                 losses,
+                replica::level,
                 thread);
         this.witnesses = new Witnesses(parts.env(), inboxes.kept().identity());
         this.installer = new StateInstaller(

@@ -55,7 +55,7 @@ final class Imports {
     static List<Session> of(BrokerState state, NodeRef node, boolean onlineOnly) {
         List<Session> sessions = new ArrayList<>();
         for (ClientRecord client : state.clients()) {
-            if (client.owner().equals(node) && (client.isOnline() || !onlineOnly)) {
+            if (client.owner().equals(node) && (!onlineOnly || state.leavesWithOwner(client))) {
                 List<Command.Filter> filters = client.subscriptions().stream()
                         .map(each -> new Command.Filter(each.filter(), each.options()))
                         .toList();

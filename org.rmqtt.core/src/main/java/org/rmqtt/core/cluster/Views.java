@@ -77,6 +77,7 @@ public final class Views {
         Map<String, Long> figures = figures(status, ReplicaMetrics.of(state), oneCopySeconds);
         if (member) {
             figures.put("sessions_under_replicated", ReplicaMetrics.underReplicated(state, replicas));
+            figures.put("sessions_backfilling", (long) state.backfilling());
         }
         if (hasLeft) {
             figures.put("left_cluster", 1L);

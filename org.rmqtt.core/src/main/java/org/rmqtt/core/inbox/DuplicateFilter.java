@@ -40,6 +40,8 @@ final class DuplicateFilter {
         long recorded;
 
         long record;
+        /** Whether the window has numbers that the record lacks. */
+        boolean isDirty;
     }
 
     /** Encoded only when it is written: under load, most are replaced before that. */
@@ -92,7 +94,9 @@ final class DuplicateFilter {
 
     /** Notes a message of a sequence, in memory. {@code log} is null for a session that is not persistent. */
     void add(long number, InboxLog log) {
-        sequence(number, log).window.add(number);
+        Sequence sequence = sequence(number, log);
+        sequence.window.add(number);
+        sequence.isDirty = true;
     }
 
     /** Notes a message that another sender may bring again soon. */
@@ -113,6 +117,21 @@ final class DuplicateFilter {
         Sequence sequence = sequence(number, log);
         sequence.window.add(number);
         sequence.recorded = sequence.recorded == 0 ? number : Math.max(sequence.recorded, number);
+        write(sequence, log);
+    }
+
+    /** Persists all windows, so that recovery does not need the entries; all of those must be written. */
+    void recordAll(InboxLog log) {
+        for (Sequence sequence : sequences.values()) {
+            if (sequence.isDirty) {
+                sequence.isDirty = false;
+                sequence.recorded = sequence.window.newest();
+                write(sequence, log);
+            }
+        }
+    }
+
+    private static void write(Sequence sequence, InboxLog log) {
         long before = sequence.record;
         sequence.record = log.append(new Taken(sequence.recorded, sequence.window.missing(sequence.recorded)));
         log.drop(before);

@@ -31,7 +31,23 @@ final class EntryIndex {
     }
 
     void add(long record, KeptEntryProto entry, long filterNumber, boolean isOnce) {
-        firstOrder = size == 0 ? entry.getOrder() : firstOrder;
+        int itsFlags = (isOnce ? ONCE : 0)
+                | (entry.getShare().isEmpty() ? 0 : SHARED_SUBSCRIPTION)
+                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0);
+        add(record, entry.getOrder(), entry.getPacketId(), itsFlags, filterNumber);
+    }
+
+    /** Adds the entries of another index whose records pass a test. */
+    void addAll(EntryIndex other, LongPredicate which) {
+        for (int i = 0; i < other.size; i++) {
+            if (which.test(other.records[i])) {
+                add(other.records[i], other.order(i), other.packetIds[i], other.flags[i], other.filterNumber(i));
+            }
+        }
+    }
+
+    private void add(long record, long order, int packetId, int itsFlags, long filterNumber) {
+        firstOrder = size == 0 ? order : firstOrder;
         if (size == records.length) {
             int capacity = size + size / 2 + 1;
             records = Arrays.copyOf(records, capacity);
@@ -41,11 +57,9 @@ final class EntryIndex {
             filterNumbers = filterNumbers == null ? null : Arrays.copyOf(filterNumbers, capacity);
         }
         records[size] = record;
-        orders[size] = (int) (entry.getOrder() - firstOrder);
-        packetIds[size] = (char) entry.getPacketId();
-        flags[size] = (byte) ((isOnce ? ONCE : 0)
-                | (entry.getShare().isEmpty() ? 0 : SHARED_SUBSCRIPTION)
-                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0));
+        orders[size] = (int) (order - firstOrder);
+        packetIds[size] = (char) packetId;
+        flags[size] = (byte) itsFlags;
         if (filterNumber != 0) {
             filterNumbers = filterNumbers == null ? new long[records.length] : filterNumbers;
             filterNumbers[size] = filterNumber;

@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.function.LongPredicate;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -19,7 +20,7 @@ public final class EvictedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
 
     /** What a record takes in its {@link RecordTable}. */
-    private static final int RECORD_BYTES = 12;
+    private static final int RECORD_BYTES = 13;
 
     private static final int RUN_BYTES = 32;
 
@@ -71,6 +72,29 @@ public final class EvictedQueue {
         weigh();
     }
 
+    void addAll(NumberRuns backlog, LongPredicate isLive) {
+        backlog.forEach(number -> {
+            if (isLive.test(number)) {
+                numbers.addLast(number);
+            }
+        });
+        weigh();
+    }
+
+    /**
+     * How many of the oldest messages can be read now, up to a limit: an absent one must be backfilled first.
+     *
+     * @param whenMore runs when there may be more, if there is none now
+     */
+    public int readable(int max, Runnable whenMore) {
+        RecordSet records = inbox.log().records();
+        int count = numbers.countLeading(max, number -> {
+            RecordRef record = records.get(number);
+            return record == null || record.kind() != RecordKind.ABSENT;
+        });
+        return count > 0 || isEmpty() || inbox.log().awaitBackfill(whenMore) ? count : Math.min(max, size());
+    }
+
     private void weigh() {
         long now = (long) RECORD_BYTES * numbers.size() + (long) RUN_BYTES * numbers.runs();
         inbox.delivery().memory().weigh((int) (now - weight));
@@ -119,7 +143,8 @@ public final class EvictedQueue {
                 entries.add(entry);
             }
         }
-        if (entries.size() < wanted.size()) {
+        // the backfill of a session that has ended is over, and its messages are dropped anyway
+        if (entries.size() < wanted.size() && (log.isOpen() || wanted.stream().allMatch(RecordRef::isAvailableEntry))) {
             LOG.error(
                     "Lost {} queued messages: their journal records are missing or damaged",
                     wanted.size() - entries.size());

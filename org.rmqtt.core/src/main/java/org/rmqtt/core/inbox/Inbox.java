@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -18,6 +19,9 @@ import org.rmqtt.wire.KeptSentProto;
  * identifiers, and the duplicate filter. Without a {@link InboxLog log} nothing is stored. Confined to the session's loop.
  */
 public final class Inbox {
+    /** A queue is short below one part in so many of the checkpoint interval. */
+    private static final int SHORT_QUEUE_PARTS = 16;
+
     private final LoopInboxes loop;
 
     /** Null unless the session is persistent and its content is here. */
@@ -29,9 +33,16 @@ public final class Inbox {
     /** The record that says which messages the client may have received. */
     private long sentRecord;
 
+    private char lastPacketId;
+    /** About how many bytes the live entries behind the last checkpoint have. */
+    private long tailBytes;
+    /** No checkpoint is written while an entry up to this number is live. */
+    private long excludedUpTo;
+
     // null until they are needed
     private DuplicateFilter duplicates;
     private ReceivedPublishes received;
+    private Checkpoints checkpoints;
 
     /**
      * An inbox that stores nothing yet.
@@ -79,7 +90,9 @@ public final class Inbox {
         return loader.restore(this);
     }
 
-    void restored(long lastOrder, long lastSentRecord) {
+    void restored(long lastOrder, int packetId, long lastSentRecord, long entryBytes) {
+        lastPacketId = (char) packetId;
+        tailBytes = entryBytes;
         order = lastOrder;
         sentRecord = lastSentRecord;
     }
@@ -124,6 +137,7 @@ public final class Inbox {
      */
     public void append(InboxEntry entry, int packetId, boolean isUrgent) {
         entry.place(packetId, ++order);
+        lastPacketId = packetId == 0 ? lastPacketId : (char) packetId;
         journal().add(entry, isUrgent);
         Message message = entry.message();
         if (MessageHeader.isOnce(message) && duplicates().isOvertaken(MessageNumbers.of(message, entry.share()))) {
@@ -151,12 +165,13 @@ public final class Inbox {
     }
 
     /** The client has disconnected; messages up to this packet identifier had been sent, or none if it is 0. */
-    public void detached(int packetId) {
-        writeSent(KeptSentProto.newBuilder().setPacketId(packetId));
+    public void detached(int packetId, int inFlight) {
+        writeSent(KeptSentProto.newBuilder().setPacketId(packetId).setCount(inFlight));
     }
 
     private void writeSent(KeptSentProto.Builder sent) {
         if (log != null) {
+            log.setSentBound(Math.max(sent.getWindow(), sent.getCount()));
             long before = sentRecord;
             sentRecord = log.append(RawRecord.of(KeptProto.newBuilder().setSent(sent)));
             log.drop(before);
@@ -179,6 +194,65 @@ public final class Inbox {
     /** Drops such a record. */
     public void dropDelayed(long record) {
         log.drop(record);
+    }
+
+    // ---- checkpoints
+
+    Checkpoints checkpoints() {
+        checkpoints = checkpoints == null ? new Checkpoints(this) : checkpoints;
+        return checkpoints;
+    }
+
+    private int checkpointInterval() {
+        return journal().node().env().batchLimit(Checkpoints.INTERVAL_BYTES);
+    }
+
+    /** An entry has got its record. */
+    void written(InboxEntry entry, long record) {
+        tailBytes += entry.weight();
+        if (entry.share() != null) {
+            // if the session ends, its node must have these to pass them on to other members
+            excludeFromCheckpoints(record);
+        }
+        if (entry.message().number() != 0 && !MessageHeader.isOnce(entry.message())) {
+            noteRecent(MessageNumbers.of(entry.message(), entry.share()));
+        }
+        checkpointIfDue();
+    }
+
+    /** An entry that had a record is gone. */
+    void settled(InboxEntry entry, long record) {
+        if (entry.message() != null && record > log.backlogUpTo()) {
+            tailBytes = Math.max(0, tailBytes - entry.weight());
+        }
+    }
+
+    /** Short queues, which most sessions have, do without the memory for this. */
+    void noteRecent(long number) {
+        if (checkpoints != null || (tailBytes >= checkpointInterval() / SHORT_QUEUE_PARTS && journal().node().isReplicated())) {
+            checkpoints().noteRecent(number);
+        }
+    }
+
+    void excludeFromCheckpoints(long upTo) {
+        excludedUpTo = Math.max(excludedUpTo, upTo);
+    }
+
+    /** Begins a checkpoint if the queue has grown enough since the last one. */
+    public void checkpointIfDue() {
+        if (log != null && tailBytes >= checkpointInterval() && log.mayCheckpoint()) {
+            checkpoints().write();
+        }
+    }
+
+    /** Starts the next interval; returns whether a checkpoint may cover all entries. */
+    boolean beginCheckpoint() {
+        tailBytes = 0;
+        return log.mayCheckpoint() && log.records().firstEntry() > excludedUpTo;
+    }
+
+    KeptCheckpointProto.Builder summary() {
+        return KeptCheckpointProto.newBuilder().setOrder(order).setPacketId(lastPacketId).setSentBound(log.sentBound());
     }
 
     // ---- duplicates

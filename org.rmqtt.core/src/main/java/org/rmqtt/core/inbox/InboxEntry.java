@@ -28,7 +28,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     private static final int RETAIN = 4;
 
     /** From this size on a message is stored apart even for one session: this node may have it for a replica too. */
-    private static final int LARGE = 4096;
+    static final int LARGE = 4096;
 
     private enum State {
         UNWRITTEN,
@@ -155,6 +155,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
             isShared = message.number() != 0 && (pending != null && !pending.isForOne() || weight() >= LARGE);
             state = State.WRITTEN;
             record = inbox.log().append(this);
+            inbox.written(this, record);
             inbox.log().whenCommitted(this);
         }
     }
@@ -189,6 +190,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
 
     /** Whether the message, or its PUBREL, may be sent now; if not, the action runs when it may. */
     public boolean maySend(Runnable otherwise) {
+        // a replica that lacked the entry could not tell its next primary that the client holds the packet identifier
+        if (message != null && record != 0 && needsCommit(message, qos()) && !inbox.log().isBackfilled(record, otherwise)) {
+            return false;
+        }
         if (state == State.COMMITTED || !needsCommit(message, qos())) {
             return true;
         }
@@ -208,7 +213,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     public void received(Runnable whenCommitted) {
         InboxLog log = inbox.log();
         long before = record;
-        record = log.append(new Released(packetId, filterNumber()));
+        record = log.append(new Released(packetId, filterNumber(), before));
         log.drop(before);
         if (state == State.UNWRITTEN) {
             state = State.WRITTEN;
@@ -237,6 +242,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
             inbox.recordDelivered(filterNumber());
         }
         if (record != 0) {
+            inbox.settled(this, record);
             inbox.log().drop(record);
         }
         releasePublisher();
@@ -292,10 +298,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
                 payloadNumber == 0 ? message : null);
     }
 
-    private record Released(int packetId, long number) implements JournalRecord {
+    private record Released(int packetId, long number, long entry) implements JournalRecord {
         @Override
         public byte[] bytes() {
-            return WireEntries.released(packetId, number);
+            return WireEntries.released(packetId, number, entry);
         }
     }
 

@@ -1,5 +1,7 @@
 package org.rmqtt.core.inbox;
 
+import java.util.function.LongPredicate;
+import org.rmqtt.wire.KeptCheckpointProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -48,6 +50,10 @@ public final class InboxLoader {
     private final SortedMap<Long, KeptProto> others = new TreeMap<>();
 
     private final Map<Long, KeptDelayedProto> delayed = new LinkedHashMap<>(0);
+    /** The entries of which only the numbers are known; they follow those in flight, and precede all others. */
+    private final List<NumberRuns> backlog = new ArrayList<>(0);
+
+    private long entryBytes;
     private final List<Long> unreadable = new ArrayList<>(0);
 
     /** Indexes of the entries in the order of the queue. */
@@ -72,6 +78,10 @@ public final class InboxLoader {
      * @param isInJournal whether its message can be read back later
      */
     public void add(StoredRecord record, boolean isInJournal) {
+        if (record.backlog() != null) {
+            backlog.add(record.backlog());
+            return;
+        }
         try {
             KeptProto proto = KeptProto.parseFrom(record.bytes());
             Message payload = record.payload();
@@ -79,6 +89,7 @@ public final class InboxLoader {
                 others.put(record.number(), proto);
                 return;
             }
+            entryBytes += record.size() + OVERHEAD;
             index(record.number(), proto.getEntry(), payload == null ? null : MessageHeader.of(payload));
             if (quota.take(record.size() + OVERHEAD) || !isInJournal) {
                 loaded.put(record.number(), new Loaded(proto.getEntry(), payload, record.isShared()));
@@ -95,11 +106,17 @@ public final class InboxLoader {
             return;
         }
         KeptEntryProto entry = record.getEntry();
+        entryBytes += (payload == null ? entry.getContent().size() : InboxEntry.LARGE) + OVERHEAD;
         index(number, entry, payload == null ? null : payload.header());
         if ((payload == null || itsMessage != null)
                 && quota.take(entry.getContent().size() + OVERHEAD)) {
             loaded.put(number, new Loaded(entry, itsMessage, payload != null));
         }
+    }
+
+    /** Adds the entries that another set of the scan has passed on; they stay in the journal. */
+    void inherit(InboxLoader other, LongPredicate which) {
+        index.addAll(other.index, which);
     }
 
     private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
@@ -149,26 +166,46 @@ public final class InboxLoader {
         for (KeptProto record : others.values()) {
             last = record.hasSent() ? record.getSent() : last;
         }
+        int head = headCount(entries);
         if (last == null || last.getWindow() > 0) {
-            return last == null ? 0 : Math.min(last.getWindow(), entries.length);
+            return last == null ? 0 : Math.min(last.getWindow(), head);
         }
-        for (int i = 0; i < entries.length && last.getPacketId() != 0; i++) {
+        for (int i = 0; i < head && last.getPacketId() != 0; i++) {
             if (index.packetId(entries[i]) == last.getPacketId()) {
                 return i + 1;
             }
         }
-        return 0;
+        // the last one that was sent may be absent
+        return backlog.isEmpty() ? 0 : Math.min(last.getCount(), head);
+    }
+
+    /** How many entries precede the listed backlog. */
+    private int headCount(int[] entries) {
+        long first = backlog.isEmpty() ? RecordSet.NONE : backlog.get(0).first();
+        int count = 0;
+        while (count < entries.length && index.record(entries[count]) < first) {
+            count++;
+        }
+        return count;
     }
 
     // ---- on the session's loop
 
+    /** Tells a log where its backlog is, before it gets followers. */
+    public void prepare(InboxLog log) {
+        log.setSentBound(sentCount(queue));
+        others.values().forEach(record -> log.extendBacklog(record.getCheckpoint().getUpTo()));
+    }
+
     RecoveredContent restore(Inbox inbox) {
         InboxLog log = inbox.log();
+        prepare(log);
         unreadable.forEach(log::drop);
         List<InboxEntry> released = new ArrayList<>();
         List<KeptOwedProto> pendingRetained = new ArrayList<>();
         Set<Integer> releasedIds = new HashSet<>();
         long sentRecord = 0;
+        KeptCheckpointProto checkpoint = KeptCheckpointProto.getDefaultInstance();
         for (Map.Entry<Long, KeptProto> each : others.entrySet()) {
             long number = each.getKey();
             KeptProto record = each.getValue();
@@ -176,6 +213,8 @@ public final class InboxLoader {
             switch (record.getKindCase()) {
                 case RELEASED -> {
                     released.add(InboxEntry.released(inbox, number, record.getReleased()));
+                    // a replica gets the drops of a change after all its records, and may have been cut off in between
+                    log.drop(record.getReleased().getEntry());
                     releasedIds.add(record.getReleased().getPacketId());
                     if (record.getReleased().getNumber() != 0) {
                         inbox.duplicates().add(record.getReleased().getNumber(), log);
@@ -188,6 +227,12 @@ public final class InboxLoader {
                 case DELAYED -> delayed.put(number, record.getDelayed());
                 case TAKEN -> inbox.duplicates().restore(number, record, log);
                 case RECEIVED -> inbox.received().restore(number, record.getReceived());
+                case CHECKPOINT -> {
+                    inbox.checkpoints().restore(number);
+                    checkpoint = record.getCheckpoint().getUpTo() > checkpoint.getUpTo()
+                            ? record.getCheckpoint()
+                            : checkpoint;
+                }
                 case SENT -> {
                     log.drop(sentRecord);
                     sentRecord = number;
@@ -195,14 +240,40 @@ public final class InboxLoader {
                 default -> LOG.warn("Ignored record {} of an inbox: unknown record type", number);
             }
         }
-        inbox.restored(queue.length == 0 ? 0 : index.order(queue[queue.length - 1]), sentRecord);
-        return restoreQueue(inbox, released, releasedIds, pendingRetained);
+        checkpoint.getRecentList().forEach(number -> addRecent(inbox, number));
+        long lastOrder = queue.length == 0 ? 0 : index.order(queue[queue.length - 1]);
+        int lastPacketId = lastPacketId(released, checkpoint);
+        inbox.restored(Math.max(lastOrder, checkpoint.getOrder()), lastPacketId, sentRecord, entryBytes);
+        return restoreQueue(inbox, released, releasedIds, pendingRetained, lastPacketId);
+    }
+
+    private int lastPacketId(List<InboxEntry> released, KeptCheckpointProto checkpoint) {
+        int last = released.isEmpty() ? 0 : released.get(released.size() - 1).packetId();
+        int head = headCount(queue);
+        for (int place = 0; place <= queue.length; place++) {
+            last = place == head && !backlog.isEmpty() ? checkpoint.getPacketId() : last;
+            last = place == queue.length || index.packetId(queue[place]) == 0 ? last : index.packetId(queue[place]);
+        }
+        return last;
+    }
+
+    /** Queues the listed entries; returns the queue, which is null if it was and there are none. */
+    private EvictedQueue queueBacklog(Inbox inbox, EvictedQueue evicted, boolean hasReleased) {
+        if (backlog.isEmpty()) {
+            return evicted;
+        }
+        EvictedQueue all = evicted == null ? new EvictedQueue(inbox) : evicted;
+        RecordSet records = inbox.log().records();
+        backlog.forEach(numbers -> all.addAll(numbers, number -> !hasReleased || records.get(number) != null));
+        return all;
     }
 
     private RecoveredContent restoreQueue(
-            Inbox inbox, List<InboxEntry> released, Set<Integer> releasedIds, List<KeptOwedProto> pendingRetained) {
+            Inbox inbox, List<InboxEntry> released, Set<Integer> releasedIds, List<KeptOwedProto> pendingRetained, int lastPacketId) {
         InboxLog log = inbox.log();
         int mayBeSent = sentCount(queue);
+        int head = headCount(queue);
+        long highest = 0;
         int sent = 0;
         List<InboxEntry> entries = new ArrayList<>();
         EvictedQueue evicted = null;
@@ -210,8 +281,15 @@ public final class InboxLoader {
         for (int place = 0; place < queue.length; place++) {
             int i = queue[place];
             long number = index.record(i);
-            if (place < mayBeSent && index.isQos2(i) && releasedIds.contains(index.packetId(i))) {
-                // a crash came between the record of the PUBREC and the drop of the message
+            evicted = place == head ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
+            boolean isOutOfOrder = number < highest && index.packetId(i) != 0;
+            highest = Math.max(highest, number);
+            if (isOutOfOrder || index.isBySharedSubscription(i)) {
+                inbox.excludeFromCheckpoints(highest);
+            }
+            boolean isReleased = !releasedIds.isEmpty() && log.records().get(number) == null;
+            if (isReleased || (place < mayBeSent && index.isQos2(i) && releasedIds.contains(index.packetId(i)))) {
+                // a crash came between the record of the PUBREC, which earlier releases wrote without the entry's number, and the drop
                 log.drop(number);
                 continue;
             }
@@ -236,11 +314,7 @@ public final class InboxLoader {
                 log.drop(number);
             }
         }
-        int lastPacketId =
-                released.isEmpty() ? 0 : released.get(released.size() - 1).packetId();
-        for (int i : queue) {
-            lastPacketId = index.packetId(i) == 0 ? lastPacketId : index.packetId(i);
-        }
+        evicted = head == queue.length ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
         return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained, delayed);
     }
 
@@ -249,7 +323,14 @@ public final class InboxLoader {
         if (number != 0 && index.isOnce(i)) {
             inbox.duplicates().add(number, inbox.log());
         } else if (number != 0) {
+            addRecent(inbox, number);
+        }
+    }
+
+    private void addRecent(Inbox inbox, long number) {
+        if (isFailover) {
             inbox.duplicates().addRecent(number);
+            inbox.noteRecent(number);
         }
     }
 }

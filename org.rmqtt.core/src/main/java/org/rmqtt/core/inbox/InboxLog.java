@@ -20,6 +20,15 @@ public final class InboxLog implements LoopJournal.Syncable {
         /** This node has synced more. */
         void synced();
 
+        /** Whether all nodes understand checkpoints. */
+        boolean mayCheckpoint();
+
+        /** Whether every replica has synced the record of an entry of the backlog. */
+        boolean isBackfilled(long record);
+
+        /** The client waits for the backfill; runs an action once, when that has advanced. False if no backfill runs. */
+        boolean awaitBackfill(Runnable action);
+
         /** This node is no longer the primary, or the session has ended. */
         void end();
     }
@@ -52,6 +61,8 @@ public final class InboxLog implements LoopJournal.Syncable {
     private long position;
     private long synced;
     private long committed;
+    private long backlogUpTo;
+    private int sentBound;
     private boolean isSyncRequested;
 
     // a linked queue, which an idle session does not pay for; both are null if it is empty
@@ -113,6 +124,57 @@ public final class InboxLog implements LoopJournal.Syncable {
         return state == State.SURRENDERED;
     }
 
+    /** The record number up to which the last checkpoint covers the entries; 0 if there is none. */
+    public long backlogUpTo() {
+        return backlogUpTo;
+    }
+
+    /** Whether a checkpoint covers any live entry. */
+    public boolean hasBacklog() {
+        return backlogUpTo != 0 && records.firstEntry() <= backlogUpTo;
+    }
+
+    /** The entries that a new follower gets later. */
+    public BacklogRange backlog() {
+        return BacklogRange.of(records, sentBound, backlogUpTo);
+    }
+
+    void extendBacklog(long upTo) {
+        backlogUpTo = Math.max(backlogUpTo, upTo);
+    }
+
+    /** At most so many of the oldest entries are in flight. */
+    int sentBound() {
+        return sentBound;
+    }
+
+    void setSentBound(int entries) {
+        sentBound = entries;
+    }
+
+    boolean mayCheckpoint() {
+        return followers != null && followers.mayCheckpoint();
+    }
+
+    /** Whether no replica lacks the record of an entry; otherwise an action runs when that may have changed. */
+    boolean isBackfilled(long record, Runnable otherwise) {
+        boolean isBackfilled = record > backlogUpTo || followers == null || followers.isBackfilled(record);
+        if (!isBackfilled) {
+            followers.awaitBackfill(otherwise);
+        }
+        return isBackfilled;
+    }
+
+    /** Runs an action when more absent entries have arrived; false if none can. */
+    boolean awaitBackfill(Runnable action) {
+        return followers != null && followers.awaitBackfill(action);
+    }
+
+    /** Drops an absent entry that no node has. */
+    public void dropAbsent(long number) {
+        drop(number);
+    }
+
     /** Sets the other replicas; null for none. */
     public void replicateTo(Followers newFollowers) {
         Followers before = followers;
@@ -170,6 +232,11 @@ public final class InboxLog implements LoopJournal.Syncable {
         }
         lastWaiter = waiter;
         sync();
+    }
+
+    /** Runs an action when this node has synced everything until now, also what did not advance the position. */
+    public void whenSynced(Runnable action) {
+        journal.whenKept(action);
     }
 
     /** Requests an fsync. Without one, changes that nobody waits for reach the disk with later ones. */

@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import org.rmqtt.wire.KeptInheritedProto;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -11,8 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
-import java.util.TreeMap;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
@@ -64,16 +63,43 @@ public final class InboxScan {
 
     private final class Found {
         final InboxLoader loader = new InboxLoader(quota, false);
-        final RecordTable table = new RecordTable();
+        /** Each in ascending order; backfilled records come after those with higher numbers. */
+        final List<RecordTable> runs = new ArrayList<>(1);
+        /** All records, once the scan is finished. */
+        RecordTable table = new RecordTable();
 
-        /** Records that came after one with a higher number. */
-        final SortedMap<Long, RecordRef> late = new TreeMap<>();
-
+        final List<NumberRuns> absent = new ArrayList<>(0);
+        List<KeptInheritedProto> inherited = List.of();
         /** The payloads of legacy entries that need a commit record, by record. */
         final Map<Long, Long> conditional = new HashMap<>();
 
         Owner owner;
         long mark;
+
+        boolean has(long number) {
+            for (RecordTable run : runs) {
+                if (run.get(number) != null) {
+                    return true;
+                }
+            }
+            return false;
+        }
+
+        void add(RecordRef record) {
+            int i = 0;
+            while (i < runs.size() && runs.get(i).lastNumber() > record.number()) {
+                i++;
+            }
+            if (i == runs.size()) {
+                runs.add(new RecordTable());
+            }
+            runs.get(i).add(record);
+        }
+
+        void mergeRuns() {
+            table = runs.stream().reduce(RecordTable::union).orElse(table);
+            runs.clear();
+        }
     }
 
     /** Scans a journal, and loads messages into memory up to a quota. */
@@ -139,6 +165,12 @@ public final class InboxScan {
         if (envelope.getNumber() != 0) {
             return add(set, envelope.getNumber(), location, KeptProto.parseFrom(envelope.getRecord()));
         }
+        if (envelope.getAbsentCount() > 0) {
+            // the set writes its blocks again
+            obsolete.add(location);
+            return set.absent.add(new NumberRuns(envelope.getAbsentList()));
+        }
+        set.inherited = List.copyOf(envelope.getInheritedList());
         if (set.mark != 0) {
             obsolete.add(set.mark);
         }
@@ -152,7 +184,7 @@ public final class InboxScan {
     private boolean add(Found set, long number, long location, KeptProto record) throws InvalidProtocolBufferException {
         long payloadLocation = record.getEntry().getMessage();
         int index = payloadLocation == 0 ? -1 : indexOfPayload(payloadLocation);
-        if (payloadLocation != 0 && index < 0 || set.table.get(number) != null || set.late.containsKey(number)) {
+        if (payloadLocation != 0 && index < 0 || set.has(number)) {
             return false;
         }
         Payload payload = index < 0 ? null : payloads.get(index);
@@ -160,12 +192,7 @@ public final class InboxScan {
         if (payload != null) {
             journal.payloads().retain(payload);
         }
-        RecordRef ref = new RecordRef(number, location, payload, null);
-        if (number > set.table.lastNumber()) {
-            set.table.add(ref);
-        } else {
-            set.late.put(number, ref);
-        }
+        set.add(new RecordRef(number, location, payload, null, RecordKind.of(record)));
         return true;
     }
 
@@ -193,6 +220,13 @@ public final class InboxScan {
     public Collection<Recovered> finish() {
         Map<Owner, Recovered> winners = new LinkedHashMap<>();
         List<RecordSet> losers = new ArrayList<>();
+        sets.values().forEach(Found::mergeRuns);
+        // the newest first: an earlier set with a mark may name the same records
+        sets.values().stream()
+                .filter(found -> !found.inherited.isEmpty() || !found.absent.isEmpty())
+                .filter(found -> found.mark != 0)
+                .sorted(Comparator.comparingLong(found -> -found.mark))
+                .forEach(this::completeBacklog);
         sets.entrySet().stream()
                 .sorted(Comparator.comparingLong(each -> each.getValue().mark))
                 .forEach(each -> {
@@ -204,9 +238,37 @@ public final class InboxScan {
                 });
         // not before every legacy set has its mark: a publisher's record may be the commit record of other sessions
         losers.forEach(RecordSet::clear);
+        winners.values().forEach(winner -> winner.records().writeAbsent());
         obsolete.forEach(journal::drop);
         payloads.forEach(journal.payloads()::release);
         return winners.values();
+    }
+
+    /** Adds the entries that a set has inherited, and those that are absent. */
+    private void completeBacklog(Found found) {
+        for (KeptInheritedProto part : found.inherited) {
+            Found old = sets.get(new Name(part.getInbox(), part.getSet()));
+            RecordTable taken = new RecordTable();
+            long number = old == null ? RecordTable.NONE : old.table.next(RecordKind.ENTRY, part.getFirst());
+            for (; number <= part.getLast(); number = old.table.next(RecordKind.ENTRY, number + 1)) {
+                if (found.table.get(number) == null) {
+                    taken.add(old.table.remove(number));
+                }
+            }
+            if (taken.size() > 0 && found.owner.session() != 0) {
+                found.loader.inherit(old.loader, each -> taken.get(each) != null);
+            }
+            found.table = found.table.union(taken);
+        }
+        RecordTable absent = new RecordTable();
+        // a crash can leave two versions of a block, of which the earlier one lists more
+        found.absent.sort(Comparator.comparingLong(NumberRuns::first));
+        found.absent.forEach(block -> block.forEach(number -> {
+            if (number > absent.lastNumber()) {
+                absent.add(RecordRef.absent(number));
+            }
+        }));
+        found.table = found.table.union(absent);
     }
 
     private Recovered finish(Name name, Found found) {
@@ -218,7 +280,7 @@ public final class InboxScan {
             owner = Owner.ofInbox(name.inbox());
         }
         RecordSet records = new RecordSet(node, journal, name.inbox(), name.set());
-        records.recovered(merge(found.table, found.late), owner, found.mark);
+        records.recovered(found.table, owner, found.mark, found.inherited);
         if (isUnmarkedLegacy) {
             found.conditional.forEach((number, payload) -> {
                 if (!committed.contains(payload)) {
@@ -228,19 +290,5 @@ public final class InboxScan {
             records.writeMark();
         }
         return new Recovered(owner, records, found.loader);
-    }
-
-    private static RecordTable merge(RecordTable table, SortedMap<Long, RecordRef> late) {
-        if (late.isEmpty()) {
-            return table;
-        }
-        RecordTable merged = new RecordTable();
-        table.forEach(record -> {
-            while (!late.isEmpty() && late.firstKey() < record.number()) {
-                merged.add(late.remove(late.firstKey()));
-            }
-            merged.add(record);
-        });
-        return merged;
     }
 }

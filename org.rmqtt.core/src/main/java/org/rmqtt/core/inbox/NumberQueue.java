@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.function.LongPredicate;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
@@ -46,6 +47,20 @@ final class NumberQueue {
             runs.addFirst(new Run(number));
         }
         size++;
+    }
+
+    /** How many of the first numbers pass a test before one fails, up to a limit. */
+    int countLeading(int max, LongPredicate test) {
+        int count = 0;
+        for (Run run : runs) {
+            for (int i = 0; i < run.count; i++) {
+                if (count == max || !test.test(run.first + i)) {
+                    return count;
+                }
+                count++;
+            }
+        }
+        return count;
     }
 
     long removeFirst() {

@@ -1,5 +1,8 @@
 package org.rmqtt.core.inbox;
 
+import java.util.stream.Stream;
+import org.rmqtt.wire.CopyRecordProto;
+import org.rmqtt.wire.KeptInheritedProto;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,8 +23,17 @@ import org.rmqtt.wire.KeptProto;
  * <p>Each record in the journal carries the name of its set. One more record, the <em>mark</em>, says that the set is complete and
  * who owns it. So a crash leaves either the old or the new set of a replica that is being replaced, and a session enters or leaves a
  * cluster by writing one new mark.
+ *
+ * <p>A set may know entries of the backlog by their numbers only, until they are backfilled. It {@linkplain #inherit inherits} those
+ * that its predecessor on this node has: they stay where they are in the journal, and the mark names them.
  */
 public final class RecordSet {
+    /** No record has this number. */
+    public static final long NONE = RecordTable.NONE;
+
+    /** One listing has the numbers of so many entries at most. */
+    private static final int MAX_LISTED = 16_384;
+
     private final NodeJournal node;
     private RecordTable table = new RecordTable();
     private long nameInbox;
@@ -37,6 +49,9 @@ public final class RecordSet {
 
     private boolean needsRewrite;
     private boolean hasLostRecords;
+    private List<KeptInheritedProto> inherited = List.of();
+    /** Null unless absent entries have been written to the journal. */
+    private AbsentBlocks absent;
 
     /** An incomplete set without records. */
     public RecordSet(NodeJournal node) {
@@ -62,14 +77,16 @@ public final class RecordSet {
 
     /** Even values are reserved for sets of release b10a2f72. */
     private void rename() {
+        inherited = List.of();
         nameInbox = 0;
         nameSet = node.env().randomLong() | 1;
     }
 
-    void recovered(RecordTable records, Owner itsOwner, long itsMark) {
+    void recovered(RecordTable records, Owner itsOwner, long itsMark, List<KeptInheritedProto> itsInherited) {
         table = records;
         owner = itsOwner;
         mark = itsMark;
+        inherited = itsInherited;
     }
 
     /** How many records there are. */
@@ -91,6 +108,30 @@ public final class RecordSet {
         return table.ceiling(number);
     }
 
+    /** The lowest number from this one on whose record is of a kind other than {@link RecordKind#OTHER}, or {@link #NONE}. */
+    public long next(RecordKind kind, long number) {
+        return table.next(kind, number);
+    }
+
+    /** The number of the oldest entry, absent or not; {@link #NONE} if there is none. */
+    long firstEntry() {
+        return Math.min(table.next(RecordKind.ENTRY, 1), table.next(RecordKind.ABSENT, 1));
+    }
+
+    /** The first records of a kind. */
+    public List<RecordRef> first(RecordKind kind, int max) {
+        List<RecordRef> found = new ArrayList<>();
+        for (long number = next(kind, 1); number != NONE && found.size() < max; number = next(kind, number + 1)) {
+            found.add(table.get(number));
+        }
+        return found;
+    }
+
+    /** Lists the entry with a number, which a range covers, and the covered entries that follow it directly. */
+    public StoredRecord list(long number, BacklogRange range) {
+        return StoredRecord.listing(table.covered(number, range, node.env().batchLimit(MAX_LISTED)));
+    }
+
     /** All records, in order. */
     public List<RecordRef> all() {
         List<RecordRef> all = new ArrayList<>(table.size());
@@ -110,16 +151,97 @@ public final class RecordSet {
     }
 
     void writeMark() {
+        writeAbsent();
         long before = mark;
         mark = journal.append(RawRecord.of(KeptProto.newBuilder()
                 .setCopy(KeptCopyProto.newBuilder()
                         .setInbox(nameInbox)
                         .setSet(nameSet)
+                        .addAllInherited(inherited)
                         .setOwnerInbox(owner.inbox())
                         .setOwnerSession(owner.session()))));
         if (before != 0) {
             journal.drop(before);
         }
+    }
+
+    void writeAbsent() {
+        if (absent == null && table.next(RecordKind.ABSENT, 1) != NONE) {
+            absent = new AbsentBlocks(
+                    table,
+                    journal,
+                    runs -> RawRecord.of(KeptProto.newBuilder()
+                            .setCopy(KeptCopyProto.newBuilder()
+                                    .setInbox(nameInbox)
+                                    .setSet(nameSet)
+                                    .addAllAbsent(runs.encoded()))));
+        }
+    }
+
+    /** Appends what another node has sent: a record, or the numbers of entries, which are absent for now. */
+    public void add(CopyRecordProto received) {
+        if (received.getBacklogCount() == 0) {
+            add(received.getNumber(), ReceivedRecord.of(received), false);
+        } else {
+            assert owner == null && received.getNumber() > table.lastNumber();
+            new NumberRuns(received.getBacklogList()).forEach(number -> table.add(RecordRef.absent(number)));
+        }
+    }
+
+    /** Writes the record of an entry, if that is absent. */
+    public void backfill(CopyRecordProto received) {
+        long number = received.getNumber();
+        JournalAttachment current = attach();
+        RecordRef known = table.get(number);
+        if (known == null || known.kind() != RecordKind.ABSENT) {
+            return;
+        }
+        JournalRecord content = ReceivedRecord.of(received);
+        if (current == null) {
+            table.replace(new RecordRef(number, 0, null, content, RecordKind.ENTRY));
+            return;
+        }
+        table.replace(write(number, content).withContent(null));
+        if (absent != null) {
+            absent.filled(number);
+        }
+    }
+
+    /**
+     * Takes the entries that are absent here from the set that this one is about to replace, without writing them again.
+     *
+     * @param upTo up to this number, a record of the old set is the one that this set lacks
+     */
+    public void inherit(RecordSet old, long upTo) {
+        assert owner == null;
+        attach();
+        old.attach();
+        if (journal == null && old.journal != null) {
+            // the journal is away, and the old records return with it
+            journal = old.journal;
+            needsRewrite = true;
+        }
+        if (old.journal != journal && old.journal != null) {
+            return;
+        }
+        BacklogRange taken = table.inherit(old.table, upTo);
+        // the mark names ranges, so the rest of this one must be gone before it is written
+        long stale = old.next(RecordKind.ENTRY, taken.first());
+        for (; stale <= taken.last(); stale = old.next(RecordKind.ENTRY, stale + 1)) {
+            old.remove(stale);
+        }
+        KeptInheritedProto own = KeptInheritedProto.newBuilder()
+                .setInbox(old.nameInbox)
+                .setSet(old.nameSet)
+                .setLast(NONE)
+                .build();
+        inherited = Stream.concat(Stream.of(own), old.inherited.stream())
+                .map(part -> part.toBuilder()
+                        .setFirst(Math.max(part.getFirst(), taken.first()))
+                        .setLast(Math.min(part.getLast(), taken.last()))
+                        .build())
+                .filter(part -> part.getFirst() <= part.getLast())
+                .toList();
     }
 
     /**
@@ -132,7 +254,7 @@ public final class RecordSet {
             remove(table.lastNumber());
         }
         if (attach() == null) {
-            table.add(new RecordRef(number, 0, null, content));
+            table.add(new RecordRef(number, 0, null, content, RecordKind.of(content)));
             return;
         }
         if (mark == 0 && owner != null) {
@@ -146,7 +268,7 @@ public final class RecordSet {
         MessageHeader header = content instanceof EntryRecord entry ? entry.sharedAs() : null;
         Payload payload = header == null ? null : journal.payloads().acquire(header, ((EntryRecord) content)::payload);
         long location = journal.append(new Envelope(nameInbox, number, nameSet, content, payload));
-        return new RecordRef(number, location, payload, content);
+        return new RecordRef(number, location, payload, content, RecordKind.of(content));
     }
 
     private record Envelope(long inbox, long number, long set, JournalRecord content, Payload payload)
@@ -169,6 +291,9 @@ public final class RecordSet {
     /** Removes a record; false if it does not exist. */
     public boolean remove(long number) {
         RecordRef removed = table.remove(number);
+        if (removed != null && absent != null && node.isAttached(journal)) {
+            absent.removed(number);
+        }
         if (removed != null && removed.location() != 0 && node.isAttached(journal)) {
             journal.drop(removed.location());
             if (removed.payload() != null) {
@@ -184,14 +309,21 @@ public final class RecordSet {
         table.forEach(record -> remove(record.number()));
     }
 
+    /** Removes the mark and at most so many records; returns whether any are left. */
+    public boolean clear(int max) {
+        disown();
+        RecordRef next = table.ceiling(1);
+        for (int i = 0; i < max && next != null; i++) {
+            remove(next.number());
+            next = table.ceiling(next.number() + 1);
+        }
+        return next != null;
+    }
+
     /** Removes the mark and the records that are in memory; the others can still be read until they are removed. */
     void clearLoaded() {
         disown();
-        table.forEach(record -> {
-            if (record.content() != null) {
-                remove(record.number());
-            }
-        });
+        table.forEachLoaded(record -> remove(record.number()));
     }
 
     /** Removes the mark, so that the next process drops the set. */
@@ -199,6 +331,10 @@ public final class RecordSet {
         if (mark != 0 && node.isAttached(journal)) {
             journal.drop(mark);
         }
+        if (absent != null && node.isAttached(journal)) {
+            absent.dropAll();
+        }
+        absent = null;
         mark = 0;
         owner = null;
     }
@@ -228,8 +364,8 @@ public final class RecordSet {
     /** Releases all content that the journal has, and every reference to the objects of a session. */
     public void evictAll() {
         boolean hasJournal = attach() != null;
-        table.forEach(record -> {
-            if (record.content() != null && hasJournal) {
+        table.forEachLoaded(record -> {
+            if (hasJournal) {
                 table.replace(record.withContent(null));
             } else if (record.content() instanceof InboxEntry entry) {
                 table.replace(record.withContent(new RawRecord(UnsafeByteOperations.unsafeWrap(entry.bytes()))));
@@ -261,6 +397,7 @@ public final class RecordSet {
             return;
         }
         journal = returned;
+        absent = null;
         mark = 0;
         needsRewrite = true;
         table.forEach(record -> {
@@ -281,8 +418,8 @@ public final class RecordSet {
     }
 
     private void forgetLocation(RecordRef record) {
-        hasLostRecords |= record.content() == null;
-        table.replace(new RecordRef(record.number(), 0, null, record.content()));
+        hasLostRecords |= record.content() == null && record.kind() != RecordKind.ABSENT;
+        table.replace(new RecordRef(record.number(), 0, null, record.content(), record.kind()));
     }
 
     /** Writes the set to the current journal if that does not have it yet; returns that journal, or null. */
@@ -290,6 +427,7 @@ public final class RecordSet {
         JournalAttachment current = node.current();
         if (current != null && current != journal) {
             journal = current;
+            absent = null;
             mark = 0;
             needsRewrite = true;
             rename();
@@ -299,8 +437,8 @@ public final class RecordSet {
         }
         if (current != null && needsRewrite) {
             needsRewrite = false;
-            table.forEach(record -> {
-                if (record.location() == 0 && record.content() != null) {
+            table.forEachLoaded(record -> {
+                if (record.location() == 0) {
                     table.replace(write(record.number(), record.content()));
                 }
             });

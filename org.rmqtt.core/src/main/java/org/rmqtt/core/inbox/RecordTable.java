@@ -8,10 +8,14 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.Payload;
 
 /**
- * The records of one inbox, sorted by number: 12 bytes for each record that is only in the journal. It grows in chunks, because
+ * The records of one inbox, sorted by number: 13 bytes for each record that is only in the journal. It grows in chunks, because
  * copying an array of millions would pause all clients of a loop. Not thread-safe.
  */
 final class RecordTable {
+    /** No record has this number. */
+    static final long NONE = Long.MAX_VALUE;
+
+    private static final RecordKind[] KINDS = RecordKind.values();
     private static final int MIN_CAPACITY = 2;
     private static final int MAX_CAPACITY = 4096;
     private static final int SHRINKS_ABOVE = 16;
@@ -26,6 +30,7 @@ final class RecordTable {
         final long base;
         int[] offsets = new int[MIN_CAPACITY];
         long[] locations = new long[MIN_CAPACITY];
+        byte[] kinds = new byte[MIN_CAPACITY];
 
         // null while no record needs them
         JournalRecord[] contents;
@@ -34,6 +39,7 @@ final class RecordTable {
         int end;
         int live;
         int inMemory;
+        int absent;
 
         Chunk(long base) {
             this.base = base;
@@ -58,11 +64,37 @@ final class RecordTable {
                     base + offsets[i],
                     locations[i],
                     payloads == null ? null : payloads[i],
-                    contents == null ? null : contents[i]);
+                    contents == null ? null : contents[i], kind(i));
         }
 
-        void set(int i, long location, Payload payload, JournalRecord content) {
+        long number(int i) {
+            return base + offsets[i];
+        }
+
+        RecordKind kind(int i) {
+            return KINDS[kinds[i]];
+        }
+
+        void set(int i, RecordRef record) {
+            set(i, record.location(), record.payload(), record.content(), record.kind());
+        }
+
+        void clear(int i) {
+            set(i, REMOVED, null, null, RecordKind.OTHER);
+            live--;
+        }
+
+        /** Lets the chunk end with a live record. */
+        void trim() {
+            while (end > 0 && locations[end - 1] == REMOVED) {
+                end--;
+            }
+        }
+
+        private void set(int i, long location, Payload payload, JournalRecord content, RecordKind kind) {
             locations[i] = location;
+            absent += (kind == RecordKind.ABSENT ? 1 : 0) - (kind(i) == RecordKind.ABSENT ? 1 : 0);
+            kinds[i] = (byte) kind.ordinal();
             if (payload != null || payloads != null) {
                 payloads = payloads == null ? new Payload[offsets.length] : payloads;
                 payloads[i] = payload;
@@ -80,6 +112,7 @@ final class RecordTable {
             int capacity = Math.min(MAX_CAPACITY, Math.max(MIN_CAPACITY, 2 * live));
             int[] newOffsets = new int[capacity];
             long[] newLocations = new long[capacity];
+            byte[] newKinds = new byte[capacity];
             JournalRecord[] newContents = inMemory == 0 ? null : new JournalRecord[capacity];
             Payload[] newPayloads = payloads == null ? null : new Payload[capacity];
             int to = 0;
@@ -87,6 +120,7 @@ final class RecordTable {
                 if (locations[i] != REMOVED) {
                     newOffsets[to] = offsets[i];
                     newLocations[to] = locations[i];
+                    newKinds[to] = kinds[i];
                     if (newContents != null) {
                         newContents[to] = contents[i];
                     }
@@ -98,6 +132,7 @@ final class RecordTable {
             }
             offsets = newOffsets;
             locations = newLocations;
+            kinds = newKinds;
             contents = newContents;
             payloads = newPayloads;
             end = to;
@@ -127,7 +162,7 @@ final class RecordTable {
             last.repack();
         }
         last.offsets[last.end++] = (int) (record.number() - last.base);
-        last.set(last.end - 1, record.location(), record.payload(), record.content());
+        last.set(last.end - 1, record);
         last.live++;
         size++;
     }
@@ -177,7 +212,7 @@ final class RecordTable {
     /** Replaces a record that exists. */
     void replace(RecordRef record) {
         Chunk chunk = chunks.get(chunkOf(record.number()));
-        chunk.set(indexIn(chunk, record.number()), record.location(), record.payload(), record.content());
+        chunk.set(indexIn(chunk, record.number()), record);
     }
 
     /** Removes and returns a record; null if it does not exist. */
@@ -189,20 +224,134 @@ final class RecordTable {
             return null;
         }
         RecordRef removed = chunk.get(i);
-        chunk.set(i, REMOVED, null, null);
+        chunk.clear(i);
         size--;
-        if (--chunk.live == 0) {
+        if (chunk.live == 0) {
             chunks.remove(c);
             return removed;
         }
         // the next primary continues after the last live record, and may reuse the numbers of removed ones
-        while (chunk.locations[chunk.end - 1] == REMOVED) {
-            chunk.end--;
-        }
+        chunk.trim();
         if (chunk.offsets.length > SHRINKS_ABOVE && chunk.live < chunk.offsets.length / 4) {
             chunk.repack();
         }
         return removed;
+    }
+
+    /** The lowest number from this one on whose record is of a kind other than {@link RecordKind#OTHER}, or {@link #NONE}. */
+    long next(RecordKind kind, long number) {
+        byte wanted = (byte) kind.ordinal();
+        for (int c = chunkOf(number); c < chunks.size(); c++) {
+            Chunk chunk = chunks.get(c);
+            boolean isSkipped = kind == RecordKind.ABSENT ? chunk.absent == 0 : chunk.absent == chunk.live;
+            for (int i = isSkipped ? chunk.end : chunk.ceiling(number); i < chunk.end; i++) {
+                if (chunk.kinds[i] == wanted) {
+                    return chunk.number(i);
+                }
+            }
+        }
+        return NONE;
+    }
+
+    /** Adds the numbers of at most so many absent entries between two numbers; returns how many. */
+    int collect(long first, long last, int max, NumberRuns into) {
+        int count = 0;
+        for (int c = chunkOf(first); c < chunks.size(); c++) {
+            Chunk chunk = chunks.get(c);
+            for (int i = chunk.ceiling(first); i < chunk.end; i++) {
+                if (count == max || chunk.number(i) > last) {
+                    return count;
+                }
+                if (chunk.kind(i) == RecordKind.ABSENT) {
+                    into.add(chunk.number(i));
+                    count++;
+                }
+            }
+        }
+        return count;
+    }
+
+    /** The numbers of at most so many records from a number on, up to the first one that a range does not cover. */
+    NumberRuns covered(long first, BacklogRange range, int max) {
+        NumberRuns runs = new NumberRuns();
+        int count = 0;
+        for (int c = chunkOf(first); c < chunks.size(); c++) {
+            Chunk chunk = chunks.get(c);
+            for (int i = chunk.ceiling(first); i < chunk.end; i++) {
+                if (chunk.locations[i] == REMOVED) {
+                    continue;
+                }
+                if (count++ == max || !range.covers(chunk.number(i), chunk.kind(i))) {
+                    return runs;
+                }
+                runs.add(chunk.number(i));
+            }
+        }
+        return runs;
+    }
+
+    /** Moves the entries that are absent here out of another table, up to a number; returns their range. */
+    BacklogRange inherit(RecordTable old, long upTo) {
+        long first = NONE;
+        long last = 0;
+        int c = 0;
+        int j = 0;
+        for (Chunk chunk : chunks) {
+            for (int i = 0; i < chunk.end && chunk.absent > 0 && chunk.number(i) <= upTo; i++) {
+                long number = chunk.number(i);
+                while (c < old.chunks.size() && old.chunks.get(c).number(j) < number) {
+                    if (++j == old.chunks.get(c).end) {
+                        c++;
+                        j = 0;
+                    }
+                }
+                Chunk from = c < old.chunks.size() ? old.chunks.get(c) : null;
+                if (from == null || chunk.kind(i) != RecordKind.ABSENT || from.number(j) != number) {
+                    continue;
+                }
+                RecordRef record = from.get(j);
+                if (record.isAvailableEntry()) {
+                    chunk.set(i, record);
+                    from.clear(j);
+                    old.size--;
+                    first = Math.min(first, number);
+                    last = number;
+                }
+            }
+        }
+        old.chunks.removeIf(chunk -> chunk.live == 0);
+        old.chunks.forEach(Chunk::trim);
+        return new BacklogRange(first, last);
+    }
+
+    /** A table with the records of both; of two with one number, it has the one of this table. */
+    RecordTable union(RecordTable other) {
+        if (other.size == 0) {
+            return this;
+        }
+        RecordTable both = new RecordTable();
+        RecordRef mine = ceiling(1);
+        RecordRef theirs = other.ceiling(1);
+        while (mine != null || theirs != null) {
+            RecordRef next = theirs == null || (mine != null && mine.number() <= theirs.number()) ? mine : theirs;
+            both.add(next);
+            mine = mine != null && mine.number() == next.number() ? ceiling(next.number() + 1) : mine;
+            theirs = theirs != null && theirs.number() == next.number() ? other.ceiling(next.number() + 1) : theirs;
+        }
+        return both;
+    }
+
+    /** Visits the records that are in memory, in order; the visitor may replace and remove them. */
+    void forEachLoaded(Consumer<RecordRef> visitor) {
+        List<RecordRef> loaded = new ArrayList<>();
+        for (Chunk chunk : chunks) {
+            for (int i = 0; i < chunk.end && chunk.inMemory > 0; i++) {
+                if (chunk.contents[i] != null) {
+                    loaded.add(chunk.get(i));
+                }
+            }
+        }
+        loaded.forEach(visitor);
     }
 
     /** Visits all records in order; the visitor may replace and remove them. */

@@ -31,6 +31,10 @@ final class SequenceWindow {
         return number <= newest && newest - number >= SPAN;
     }
 
+    long newest() {
+        return newest;
+    }
+
     boolean isNewest(long number) {
         return number == newest;
     }

@@ -15,10 +15,30 @@ import org.rmqtt.wire.KeptProto;
  *
  * @param bytes a {@code KeptProto}
  * @param payload the message of an entry that refers to a shared payload; null if {@code bytes} has everything
+ * @param backlog null, unless this stands for entries of which only the numbers are given
  */
-public record StoredRecord(long number, ByteString bytes, Message payload, boolean isShared) {
+public record StoredRecord(long number, ByteString bytes, Message payload, boolean isShared, NumberRuns backlog) {
+    /** One record. */
+    public StoredRecord(long number, ByteString bytes, Message payload, boolean isShared) {
+        this(number, bytes, payload, isShared, null);
+    }
+
+    static StoredRecord listing(NumberRuns backlog) {
+        return new StoredRecord(backlog.first(), ByteString.EMPTY, null, false, backlog);
+    }
+
+    /** What another node has sent. */
+    public static StoredRecord of(CopyRecordProto received) {
+        return received.getBacklogCount() == 0
+                ? new StoredRecord(received.getNumber(), received.getRecord(), null, received.getShared())
+                : listing(new NumberRuns(received.getBacklogList()));
+    }
+
     /** The record for another node, with its message inside. */
     public CopyRecordProto.Builder toWire() {
+        if (backlog != null) {
+            return CopyRecordProto.newBuilder().setNumber(number).addAllBacklog(backlog.encoded());
+        }
         return CopyRecordProto.newBuilder().setNumber(number).setRecord(whole()).setShared(isShared);
     }
 
@@ -40,6 +60,9 @@ public record StoredRecord(long number, ByteString bytes, Message payload, boole
 
     /** About how many bytes it has, with its message. */
     public int size() {
+        if (backlog != null) {
+            return Integer.BYTES * backlog.encoded().size();
+        }
         return bytes.size() + (payload == null ? 0 : Weight.of(payload));
     }
 

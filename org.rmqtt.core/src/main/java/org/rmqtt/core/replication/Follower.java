@@ -1,5 +1,6 @@
 package org.rmqtt.core.replication;
 
+import org.rmqtt.core.inbox.BacklogRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,6 +27,13 @@ final class Follower {
     /** The position up to which the node has synced everything; -1 if that is not known. */
     long matchPosition = -1;
 
+    /** The node has synced all entries of the backlog below this number. */
+    long presentBelow;
+    /** The oldest entries that it lacked when it last replied to the {@link Backfill}. */
+    List<Long> absent = List.of();
+
+    /** The entries of which it gets only the numbers. */
+    private final BacklogRange backlog;
     /** How the first change begins; 0 once that is sent. */
     private int begin;
 
@@ -41,22 +49,29 @@ final class Follower {
     private boolean isReading;
     private final Portion portion;
 
-    private Follower(long node, long incarnation, int begin, long nextNumber, Environment env) {
+    private Follower(long node, long incarnation, int begin, InboxLog log, boolean backfills, Environment env) {
+        boolean hasBacklog = backfills && log.hasBacklog();
+        this.backlog = hasBacklog && begin == ReplicaStore.ANEW ? log.backlog() : BacklogRange.NONE;
+        this.presentBelow = hasBacklog ? 0 : RecordSet.NONE;
         this.portion = new Portion(env);
         this.node = node;
         this.incarnation = incarnation;
         this.begin = begin;
-        this.nextNumber = nextNumber;
+        this.nextNumber = begin == ReplicaStore.ANEW ? 1 : log.lastNumber() + 1;
     }
 
     /** A follower that has exactly the records that the log has now. */
-    static Follower inSync(long node, long incarnation, InboxLog log, Environment env) {
-        return new Follower(node, incarnation, ReplicaStore.FOLLOW, log.lastNumber() + 1, env);
+    static Follower inSync(long node, long incarnation, InboxLog log, boolean backfills, Environment env) {
+        return new Follower(node, incarnation, ReplicaStore.FOLLOW, log, backfills, env);
     }
 
     /** A follower whose replica is replaced as a whole. */
-    static Follower fromScratch(long node, long incarnation, Environment env) {
-        return new Follower(node, incarnation, ReplicaStore.ANEW, 1, env);
+    static Follower fromScratch(long node, long incarnation, InboxLog log, boolean backfills, Environment env) {
+        return new Follower(node, incarnation, ReplicaStore.ANEW, log, backfills, env);
+    }
+
+    boolean mayLackEntries() {
+        return presentBelow != RecordSet.NONE;
     }
 
     /** A record has been removed from the log. */
@@ -80,6 +95,13 @@ final class Follower {
         int bytes = 0;
         RecordRef next = records.ceiling(nextNumber);
         for (; next != null && bytes < maxBytes; next = records.ceiling(nextNumber)) {
+            if (backlog.covers(next.number(), next.kind())) {
+                StoredRecord listing = records.list(next.number(), backlog);
+                bytes += listing.size();
+                change.addRecords(listing.toWire());
+                nextNumber = listing.backlog().last() + 1;
+                continue;
+            }
             if (next.content() == null && !read.containsKey(next.number())) {
                 read(replicas);
                 return LATER;
@@ -112,7 +134,9 @@ final class Follower {
         for (RecordRef next = records.ceiling(nextNumber);
                 next != null && wanted.size() < portion.count();
                 next = records.ceiling(next.number() + 1)) {
-            if (next.content() == null) {
+            if (backlog.covers(next.number(), next.kind())) {
+                break;
+            } else if (next.content() == null) {
                 wanted.add(next);
             }
         }

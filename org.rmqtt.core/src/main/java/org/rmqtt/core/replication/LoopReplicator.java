@@ -34,6 +34,7 @@ public final class LoopReplicator {
     private final SessionLoop loop;
     private final NodeJournal node;
     private final ReplicaLink link;
+    private final BackfillScheduler backfills;
     private final Set<ReplicaSet> all = new LinkedHashSet<>();
     private final Map<NodeRef, Long> bytesInFlight = new HashMap<>();
     private List<ReplicaSet> changed = new ArrayList<>();
@@ -54,7 +55,8 @@ public final class LoopReplicator {
     }
 
     /** The replicator of one loop. */
-    public LoopReplicator(SessionLoop loop, NodeJournal node, ReplicaLink link) {
+    public LoopReplicator(SessionLoop loop, NodeJournal node, ReplicaLink link, BackfillScheduler backfills) {
+        this.backfills = backfills;
         this.loop = loop;
         this.node = node;
         this.link = link;
@@ -63,6 +65,20 @@ public final class LoopReplicator {
     /** The loop. */
     public SessionLoop loop() {
         return loop;
+    }
+
+    /** The backfills of this loop's inboxes. */
+    public BackfillScheduler backfills() {
+        return backfills;
+    }
+
+    boolean hears(long target) {
+        return link.hears(target);
+    }
+
+    /** The node's journal, or null. */
+    Journal journal() {
+        return node.current();
     }
 
     Environment env() {

@@ -43,6 +43,7 @@ final class PlacementChanges {
         final long configuration;
         final Set<Long> nodes;
         boolean isFilled;
+        long backfillUpTo;
 
         Change(String clientId, long configuration, Set<Long> nodes) {
             this.clientId = clientId;
@@ -158,14 +159,16 @@ final class PlacementChanges {
                     change.clientId,
                     change.configuration,
                     change.nodes,
-                    isFilled -> later.accept(() -> filled(change, isFilled)));
+                    result -> later.accept(() -> filled(change, result)));
         }
     }
 
-    private void filled(Change change, boolean isFilled) {
+    private void filled(Change change, long result) {
+        boolean isFilled = result != PrimaryInboxes.FAILED;
         boolean isWanted = changes.get(change.clientId) == change;
         if (isFilled && isWanted) {
             change.isFilled = true;
+            change.backfillUpTo = result;
             filled.computeIfAbsent(change.nodes, nodes -> new ArrayList<>()).add(change);
         } else if (isFilled) {
             unsure.put(change.clientId, change.configuration);
@@ -185,7 +188,7 @@ final class PlacementChanges {
         }
         List<NodeRef> copies = wanted.stream().sorted().map(nodes::get).toList();
         List<Command.Inbox> inboxes = some.stream()
-                .map(each -> new Command.Inbox(each.clientId, each.configuration))
+                .map(each -> new Command.Inbox(each.clientId, each.configuration, each.backfillUpTo))
                 .toList();
         log.submit(
                 new Command.Keep(own, copies, inboxes),

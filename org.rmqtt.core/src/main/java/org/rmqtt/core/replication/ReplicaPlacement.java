@@ -31,6 +31,7 @@ import org.rmqtt.core.state.StateObserver;
 public final class ReplicaPlacement implements StateObserver {
     private final Function<String, ClientRecord> client;
     private final Supplier<Collection<ClientRecord>> clients;
+    private final PrimaryInboxes led;
     private final Runnable wake;
     private final PlacementChanges changes;
 
@@ -67,6 +68,7 @@ public final class ReplicaPlacement implements StateObserver {
             Runnable wake) {
         this.client = client;
         this.clients = clients;
+        this.led = led;
         this.wake = wake;
         this.changes = new PlacementChanges(led, log, this::hear, this::check, touched::add);
     }
@@ -88,6 +90,12 @@ public final class ReplicaPlacement implements StateObserver {
         if (record.inbox() != null) {
             touched.add(record.clientId());
         }
+    }
+
+    /** No replica of an inbox lacks an entry any more, so its donors can be released; any thread. */
+    public void backfilled(String clientId) {
+        touched.add(clientId);
+        wake.run();
     }
 
     // ---- looking
@@ -141,8 +149,10 @@ public final class ReplicaPlacement implements StateObserver {
         note(clientId, there > 1 ? null : there == 1 ? Lack.SECOND_COPY : Lack.ANY_COPY);
         Set<Long> wanted = wanted(clientId, place);
         boolean isTooFew = wanted.size() < policy.minReplicas() && !wanted.containsAll(place.copies());
-        if (isTooFew
-                || wanted.equals(Set.copyOf(place.copies())) && !changes.isUnsure(clientId, place.configuration())) {
+        boolean isSettled = wanted.equals(Set.copyOf(place.copies()))
+                && !changes.isUnsure(clientId, place.configuration())
+                && (!place.isBackfilling() || led.isBackfilling(clientId));
+        if (isTooFew || isSettled) {
             changes.drop(clientId);
         } else {
             changes.want(clientId, place.configuration(), wanted);
@@ -175,8 +185,8 @@ public final class ReplicaPlacement implements StateObserver {
     }
 
     private static int compare(String clientId, InboxPlace place, long a, long b) {
-        int byCopies =
-                Boolean.compare(place.copies().contains(a), place.copies().contains(b));
+        // a replica first, then a donor, which has most of the backlog
+        int byCopies = Long.compare(place.validUpTo(a), place.validUpTo(b));
         return byCopies != 0
                 ? byCopies
                 : Long.compareUnsigned(Rendezvous.weight(clientId, a), Rendezvous.weight(clientId, b));

@@ -1,5 +1,7 @@
 package org.rmqtt.core.replication;
 
+import java.util.Collection;
+import java.util.function.LongConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -31,6 +33,10 @@ public final class ReplicaSet implements InboxLog.Followers {
     private CatchUp catchUp;
 
     private State state = State.LEADING;
+    /** Null while no replica has lacked an entry in this term. */
+    private Backfill backfill;
+
+    private volatile boolean isBackfilling;
 
     /** Whether the replicator is going to flush this inbox. */
     boolean isQueued;
@@ -42,7 +48,7 @@ public final class ReplicaSet implements InboxLog.Followers {
         ENDED
     }
 
-    private record CatchUp(Set<Long> nodes, Consumer<Boolean> done) {}
+    private record CatchUp(Set<Long> nodes, LongConsumer done) {}
 
     ReplicaSet(String clientId, LoopReplicator replicator, InboxPlace place, InboxLog log) {
         this.clientId = clientId;
@@ -80,7 +86,7 @@ public final class ReplicaSet implements InboxLog.Followers {
 
     /** Adds a node that has exactly the records of the log; {@code hasSynced} if it is known to have them on disk. */
     void addInSync(long node, boolean hasSynced) {
-        Follower follower = Follower.inSync(node, replicator.incarnation(node), log, replicator.env());
+        Follower follower = Follower.inSync(node, replicator.incarnation(node), log, mayCheckpoint(), replicator.env());
         follower.matchPosition = hasSynced ? log.position() : -1;
         followers.add(follower);
     }
@@ -180,10 +186,10 @@ public final class ReplicaSet implements InboxLog.Followers {
     }
 
     /** See {@link PrimaryInboxes#fill}. */
-    public void fill(long configuration, Set<Long> nodes, Consumer<Boolean> done) {
+    public void fill(long configuration, Set<Long> nodes, LongConsumer done) {
         abortCatchUp();
         if (configuration != place.configuration()) {
-            done.accept(false);
+            done.accept(PrimaryInboxes.FAILED);
             return;
         }
         catchUp = new CatchUp(new TreeSet<>(nodes), done);
@@ -200,7 +206,7 @@ public final class ReplicaSet implements InboxLog.Followers {
             // they count from now on; if the command is lost, the next configuration ends the uncertainty
             proposed = new TreeSet<>(proposed);
             proposed.addAll(now.nodes());
-            now.done().accept(true);
+            now.done().accept(presentBelow(now.nodes()) == RecordSet.NONE ? 0 : log.backlogUpTo());
         }
     }
 
@@ -208,7 +214,7 @@ public final class ReplicaSet implements InboxLog.Followers {
         CatchUp aborted = catchUp;
         catchUp = null;
         if (aborted != null) {
-            aborted.done().accept(false);
+            aborted.done().accept(PrimaryInboxes.FAILED);
         }
     }
 
@@ -223,9 +229,16 @@ public final class ReplicaSet implements InboxLog.Followers {
         for (long node : wanted) {
             // a new primary does not fill replicas that are about to be left out
             if (node != own && follower(node) == null && (place.copies().contains(own) || catchingUp.contains(node))) {
-                followers.add(Follower.fromScratch(node, replicator.incarnation(node), replicator.env()));
+                followers.add(Follower.fromScratch(node, replicator.incarnation(node), log, mayCheckpoint(), replicator.env()));
                 replicator.flushSoon(this);
             }
+        }
+        if (backfill == null && log.hasBacklog() && mayCheckpoint()) {
+            backfill = new Backfill(this, replicator);
+        }
+        if (backfill != null) {
+            backfill.wake();
+            backfillAdvanced();
         }
     }
 
@@ -251,6 +264,60 @@ public final class ReplicaSet implements InboxLog.Followers {
             }
         }
         return null;
+    }
+
+    // ---- backfill
+
+    boolean isLeading() {
+        return state == State.LEADING;
+    }
+
+    /** Whether this node or a named replica may lack entries of the backlog; any thread. */
+    public boolean isBackfilling() {
+        return isBackfilling;
+    }
+
+    @Override
+    public boolean mayCheckpoint() {
+        return isLeading() && replicator.backfills().link.isEnabled();
+    }
+
+    @Override
+    public boolean isBackfilled(long record) {
+        return backfill == null || !isLeading() || record < Math.min(presentBelow(place.copies()), presentBelow(proposed));
+    }
+
+    @Override
+    public boolean awaitBackfill(Runnable action) {
+        boolean isRunning = backfill != null && isLeading();
+        if (isRunning) {
+            backfill.await(action);
+        }
+        return isRunning;
+    }
+
+    /** This node and these others have synced all entries below the returned number. */
+    private long presentBelow(Collection<Long> nodes) {
+        if (backfill == null) {
+            return RecordSet.NONE;
+        }
+        long least = backfill.presentBelow();
+        for (long node : nodes) {
+            if (node != replicator.ownNode()) {
+                Follower follower = follower(node);
+                least = Math.min(least, follower == null ? 0 : follower.presentBelow);
+            }
+        }
+        return least;
+    }
+
+    void backfillAdvanced() {
+        boolean was = isBackfilling;
+        isBackfilling = presentBelow(place.copies()) != RecordSet.NONE;
+        if (was && !isBackfilling) {
+            replicator.backfills().link.finished(clientId);
+        }
+        backfill.advanced();
     }
 
     // ---- the journal

@@ -1,5 +1,8 @@
 package org.rmqtt.core.replication;
 
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
+import org.rmqtt.core.inbox.RecordKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -14,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.inbox.Owner;
-import org.rmqtt.core.inbox.ReceivedRecord;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Portion;
@@ -37,12 +39,16 @@ public final class ReplicaStore {
     /** All records follow. */
     static final int ANEW = 2;
 
+    /** So many records of a dropped replica are removed at a time. */
+    private static final int CLEAR_AT_ONCE = 4096;
+
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.copies.CopyStore");
 
     private final long ownNode;
     private final NodeJournal node;
     private final Function<String, ClientRecord> clients;
 
+    private final Executor cleaner;
     private final Map<Long, Place> places = new ConcurrentHashMap<>();
     /** The inbox of each client that has one. */
     private final Map<String, Long> latest = new ConcurrentHashMap<>();
@@ -63,8 +69,14 @@ public final class ReplicaStore {
         }
     }
 
-    /** An empty store; {@code clients} looks up a client in the shared state, on any thread. */
-    public ReplicaStore(long ownNode, NodeJournal node, Function<String, ClientRecord> clients) {
+    /**
+     * An empty store.
+     *
+     * @param clients looks up a client in the shared state, on any thread
+     * @param cleaner removes the records of large replicas that are dropped, so that the applier and the loops do not wait for that
+     */
+    public ReplicaStore(long ownNode, NodeJournal node, Function<String, ClientRecord> clients, Executor cleaner) {
+        this.cleaner = cleaner;
         this.ownNode = ownNode;
         this.node = node;
         this.clients = clients;
@@ -127,11 +139,32 @@ public final class ReplicaStore {
 
         apply(change, into);
         if (into == place.incoming && change.getWhole()) {
-            into.records.assign(Owner.ofInbox(into.id));
-            drop(place.held);
+            supersede(place, into.records, now);
             place.held = into;
             place.incoming = null;
         }
+    }
+
+    /** Completes a new set with the backlog of the replica that this node holds, and drops that. */
+    private void supersede(Place place, RecordSet records, InboxPlace now) {
+        if (place.held != null && records.next(RecordKind.ABSENT, 1) != RecordSet.NONE) {
+            records.inherit(place.held.records, place.held.term == now.term() ? Long.MAX_VALUE : now.validUpTo(ownNode));
+        }
+        // first: a crash leaves either the replica that this node had, or all of the new one
+        records.assign(Owner.ofInbox(now.id()));
+        drop(place.held);
+        place.held = null;
+    }
+
+    /** This node becomes the primary with a set that takes the place of its replica. */
+    public void supersede(RecordSet records, InboxPlace now) {
+        places.compute(now.id(), (id, known) -> {
+            Place place = known == null ? new Place() : known;
+            supersede(place, records, now);
+            drop(place.incoming);
+            place.incoming = null;
+            return place.isEmpty() ? null : place;
+        });
     }
 
     private Replica empty(String clientId, InboxPlace place) {
@@ -140,16 +173,16 @@ public final class ReplicaStore {
 
     private static void apply(CopyChangeProto change, Replica into) {
         for (CopyRecordProto record : change.getRecordsList()) {
-            into.records.add(record.getNumber(), ReceivedRecord.of(record), false);
+            into.records.add(record);
         }
         for (long number : change.getDroppedList()) {
             into.version += into.records.remove(number) ? 1 : 0;
         }
     }
 
-    private static void drop(Replica replica) {
-        if (replica != null) {
-            replica.records.clear();
+    private void drop(Replica replica) {
+        if (replica != null && replica.records.clear(node.env().batchLimit(CLEAR_AT_ONCE))) {
+            cleaner.execute(() -> drop(replica));
         }
     }
 
@@ -201,20 +234,33 @@ public final class ReplicaStore {
         settle(inbox, held == null ? null : held.clientId);
     }
 
+    /** Runs an action, on any thread, when no previous session of this node has records of an inbox any more. */
+    public void afterSurrender(long inbox, Runnable action) {
+        boolean[] waits = new boolean[1];
+        places.computeIfPresent(inbox, (id, place) -> {
+            waits[0] = place.surrender != null && place.surrender.add(() -> afterSurrender(id, action));
+            return place;
+        });
+        if (!waits[0]) {
+            action.run();
+        }
+    }
+
     /**
      * Takes a snapshot of a replica for the primary of a term that this node has applied.
      *
+     * @param listsBacklog whether the primary gets only the numbers of the backlog's entries
      * @param taker gets it on any thread, after a previous session of this node has surrendered; null if there is no replica
      */
-    public void snapshot(long inbox, Consumer<ReplicaSnapshot> taker) {
+    public void snapshot(long inbox, boolean listsBacklog, Consumer<ReplicaSnapshot> taker) {
         ReplicaSnapshot[] found = new ReplicaSnapshot[1];
         boolean[] waits = new boolean[1];
         places.computeIfPresent(inbox, (id, place) -> {
             if (place.surrender != null) {
-                place.surrender.add(() -> snapshot(id, taker));
+                place.surrender.add(() -> snapshot(id, listsBacklog, taker));
                 waits[0] = true;
             } else if (place.held != null) {
-                found[0] = new ReplicaSnapshot(this, place.held, new Portion(node.env()));
+                found[0] = new ReplicaSnapshot(this, place.held, new Portion(node.env()), listsBacklog);
             }
             return place;
         });
@@ -223,14 +269,14 @@ public final class ReplicaStore {
         }
     }
 
-    /** Whether all records of a snapshot are still where they were. */
-    boolean isValid(ReplicaSnapshot snapshot) {
-        boolean[] isValid = new boolean[1];
-        places.computeIfPresent(snapshot.inbox(), (id, place) -> {
-            isValid[0] = snapshot.isOf(place.held);
+    /** Works on the replica of an inbox under its lock; false if there is none. */
+    boolean access(long inbox, Predicate<Replica> action) {
+        boolean[] result = new boolean[1];
+        places.computeIfPresent(inbox, (id, place) -> {
+            result[0] = place.held != null && action.test(place.held);
             return place;
         });
-        return isValid[0];
+        return result[0];
     }
 
     /** Hands the records of a replica to a session of this node; null if the replica has changed since the snapshot. */

@@ -327,7 +327,7 @@ final class ClientQueue implements Iterable<Queued> {
     private boolean read() {
         Far from = far;
         Journal journal = journal().node().current();
-        int count = Math.min(from.portion.count(), from.shelf.size());
+        int count = from.shelf.readable(from.portion.count(), outbound::drain);
         if (journal == null || count == 0) {
             return false;
         }
@@ -377,11 +377,10 @@ final class ClientQueue implements Iterable<Queued> {
         } else if (far.reading == null
                 && (!isJournalThere() || !memory().budget().hasPlenty())) {
             done.accept(false);
-        } else {
-            if (far.reading == null) {
-                read();
-            }
+        } else if (far.reading != null || read()) {
             far.whenRead = () -> bringBack(done);
+        } else {
+            done.accept(false);
         }
     }
 
@@ -467,7 +466,14 @@ final class ClientQueue implements Iterable<Queued> {
     }
 
     private void readAll(Far left, Journal journal, Consumer<Queued> unread, Runnable done) {
+        int count = left.reading == null ? Math.min(left.portion.count(), left.shelf.size()) : left.reading.count;
         Consumer<List<InboxEntry>> taker = entries -> {
+            if (entries.size() < count) {
+                outbound.session()
+                        .context()
+                        .clientEvents()
+                        .droppedUnread(outbound.session(), DropReason.SESSION_ENDED, count - entries.size());
+            }
             entries.forEach(entry -> unread.accept(Queued.of(entry)));
             readAll(left, journal, unread, done);
         };
@@ -478,7 +484,7 @@ final class ClientQueue implements Iterable<Queued> {
             done.run();
 
         } else {
-            left.shelf.read(Math.min(left.portion.count(), left.shelf.size()), journal, taker);
+            left.shelf.read(count, journal, taker);
         }
     }
 

@@ -117,7 +117,7 @@ public final class InflightMessages {
         if (outbound.connection() != null) {
             session().inbox().attached(sent.size() + quota);
         } else {
-            session().inbox().detached(sent.isEmpty() ? 0 : sent.get(sent.size() - 1).packetId);
+            session().inbox().detached(sent.isEmpty() ? 0 : sent.get(sent.size() - 1).packetId, sent.size());
         }
     }
 

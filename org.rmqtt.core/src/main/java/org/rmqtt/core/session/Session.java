@@ -196,6 +196,7 @@ public final class Session implements LocalClient {
         if (!inbox.isPersistent()) {
             open(log);
         }
+        inbox.checkpointIfDue();
     }
 
     /**
@@ -212,6 +213,7 @@ public final class Session implements LocalClient {
         if (!content.delayed().isEmpty()) {
             delayed().restore(content.delayed());
         }
+        inbox.checkpointIfDue();
         if (residence.isRecovering()) {
             outbound.inflightMessages().randomizePacketIds();
             residence.moveTo(Residence.RESIDENT, loop());

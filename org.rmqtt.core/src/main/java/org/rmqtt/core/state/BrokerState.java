@@ -42,9 +42,10 @@ public final class BrokerState {
      * 3   the state names the nodes that keep the inbox of each persistent session, see {@link InboxRules}
      * 4   the state has the cluster configuration, and the {@link Ownership} of each session
      * 5   a delayed claim, or the import of a returning node, does not override a newer claim
+     * 6   a replica may be named before it has the backlog, which {@link InboxPlace#donors} hold meanwhile
      * </pre>
      */
-    public static final int LEVEL = 5;
+    public static final int LEVEL = 6;
 
     /** The first level with {@link InboxPlace}s. */
     public static final int KEEPS_INBOXES = 3;
@@ -56,6 +57,9 @@ public final class BrokerState {
     public static final long FIRST_STANDALONE_INDEX = 1L << 62;
 
     static final int FENCES_CLAIMS = 5;
+
+    /** The first level at which backlogs move in the background. */
+    public static final int BACKFILLS = 6;
 
     /** A journal may be newer than the backup of the state, so a restored log skips the indexes that it may contain. */
     private static final long RESTORE_GAP = 1L << 24;
@@ -300,6 +304,16 @@ public final class BrokerState {
     /** How many inboxes each set of nodes keeps; any thread. */
     public Map<Set<Long>, Integer> copies() {
         return data.copies.all();
+    }
+
+    /** How many inboxes have a replica that is still being backfilled; any thread. */
+    public int backfilling() {
+        return data.copies.backfilling();
+    }
+
+    /** Whether a session goes with its owner when that detaches from the cluster. */
+    public boolean leavesWithOwner(ClientRecord client) {
+        return data.leavesWithOwner(client);
     }
 
     /** How many clients hold a limited filter. */

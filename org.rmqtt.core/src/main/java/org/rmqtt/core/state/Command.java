@@ -197,7 +197,12 @@ public sealed interface Command {
      * An inbox at the configuration that the submitter knows. A command leaves out those that have another one by now, so
      * whoever submitted it looks at the state afterwards.
      */
-    record Inbox(String clientId, long configuration) {}
+    record Inbox(String clientId, long configuration, long backfillUpTo) {
+        /** An inbox whose new replicas lack nothing; otherwise they may lack entries up to {@code backfillUpTo}. */
+        public Inbox(String clientId, long configuration) {
+            this(clientId, configuration, 0);
+        }
+    }
 
     /**
      * From now on these nodes keep the inboxes: a silent one is left out, one that has been filled counts. Only their

@@ -124,6 +124,7 @@ public final class CommandCodec {
                 .map(each -> InboxProto.newBuilder()
                         .setClientId(each.clientId())
                         .setConfiguration(each.configuration())
+                        .setBackfillUpTo(each.backfillUpTo())
                         .build())
                 .toList();
     }
@@ -257,7 +258,7 @@ public final class CommandCodec {
 
     private static List<Command.Inbox> inboxesOf(List<InboxProto> protos) {
         return protos.stream()
-                .map(each -> new Command.Inbox(each.getClientId(), each.getConfiguration()))
+                .map(each -> new Command.Inbox(each.getClientId(), each.getConfiguration(), each.getBackfillUpTo()))
                 .toList();
     }
 

@@ -17,6 +17,9 @@ import org.rmqtt.core.state.StateObserver.Removal;
  * <p>It holds because the primary acknowledges nothing before all copies have it, names a copy only when it has everything,
  * and because a node gives its contents to the primary of a term after it has applied the beginning of that term, from when
  * on it takes nothing more of the primary before.
+ *
+ * <p>From level 6 a replica may know the entries of a long backlog by their numbers only. The replicas that had them when they
+ * were committed then stay {@linkplain InboxPlace#donors donors}, until the primary reports that no replica lacks any.
  */
 final class InboxRules {
     private final StateData data;
@@ -169,7 +172,11 @@ final class InboxRules {
             ClientRecord client = current(each);
             if (client != null && client.owner.equals(command.origin())) {
                 data.touch(client);
-                place(client, client.inbox.keptBy(copies, data.appliedIndex));
+                place(
+                        client,
+                        each.backfillUpTo() == 0
+                                ? client.inbox.keptBy(copies, data.appliedIndex)
+                                : client.inbox.backfilledBy(copies, data.appliedIndex, each.backfillUpTo()));
                 changed++;
             }
         }
@@ -216,6 +223,10 @@ final class InboxRules {
         }
         List<ClientRecord> lost = withInbox(place -> nodes.containsAll(place.copies()));
         lost.forEach(client -> clients.end(client, Removal.LOST));
+        withInbox(InboxPlace::isBackfilling).forEach(client -> {
+            data.touch(client);
+            place(client, client.inbox.withoutDonors(nodes));
+        });
         return new CommandReply.Changed(lost.size());
     }
 }

@@ -64,7 +64,7 @@ final class NodeRules {
         data.observer().nodeGone(command.node(), Gone.LEFT);
         if (command.detach()) {
             for (ClientRecord client : data.ownedBy(command.node())) {
-                if (client.online) {
+                if (data.leavesWithOwner(client)) {
                     data.touch(client);
                     client.will = null;
                     clients.remove(client, Removal.NODE_LEFT);

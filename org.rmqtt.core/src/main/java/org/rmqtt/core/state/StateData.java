@@ -50,6 +50,13 @@ final class StateData {
         return level >= BrokerState.FENCES_CLAIMS || appliedIndex >= BrokerState.FIRST_STANDALONE_INDEX;
     }
 
+    /** A connected client does, unless its owner may lack a part of its inbox. */
+    boolean leavesWithOwner(ClientRecord client) {
+        InboxPlace place = level >= BrokerState.BACKFILLS ? client.inbox : null;
+        return client.online
+                && (place == null || (!place.isBackfilling() && place.copies().contains(client.owner.id())));
+    }
+
     boolean isUp(NodeRef node) {
         NodeRecord record = nodes.get(node.id());
         return record != null && record.ref().equals(node);

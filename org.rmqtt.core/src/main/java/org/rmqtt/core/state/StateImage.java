@@ -1,5 +1,6 @@
 package org.rmqtt.core.state;
 
+import org.rmqtt.wire.DonorProto;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -197,7 +198,10 @@ public final class StateImage implements AutoCloseable {
                     .setId(client.inbox.id())
                     .setTerm(client.inbox.term())
                     .setConfiguration(client.inbox.configuration())
-                    .addAllCopies(client.inbox.copies()));
+                    .addAllCopies(client.inbox.copies())
+                    .addAllDonors(client.inbox.donors().stream()
+                            .map(donor -> DonorProto.newBuilder().setNode(donor.node()).setUpTo(donor.upTo()).build())
+                            .toList()));
         }
         for (Subscription subscription : client.subscriptions()) {
             proto.addSubscriptions(WireMessages.encode(subscription.filter(), subscription.options()));

@@ -110,12 +110,13 @@ public final class WireEntries {
     }
 
     /** A {@code KeptProto} with the packet identifier of an outgoing QoS 2 message after PUBREC. */
-    public static byte[] released(int packetId, long number) {
-        int size = size(packetId) + fixedSize(number);
+    public static byte[] released(int packetId, long number, long entry) {
+        int size = size(packetId) + fixedSize(number) + size(entry);
         return new WireEntries(delimited(size))
                 .begin(KeptProto.RELEASED_FIELD_NUMBER, size)
                 .put(KeptReleasedProto.PACKET_ID_FIELD_NUMBER, packetId)
                 .putFixed(KeptReleasedProto.NUMBER_FIELD_NUMBER, number)
+                .put(KeptReleasedProto.ENTRY_FIELD_NUMBER, entry)
                 .bytes;
     }
 

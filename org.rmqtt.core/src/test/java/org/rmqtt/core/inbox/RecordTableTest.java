@@ -27,7 +27,8 @@ class RecordTableTest {
                 number,
                 ++location,
                 random.nextInt(50) == 0 ? payloads.recovered(null, location) : null,
-                random.nextInt(50) == 0 ? RawRecord.of(KeptProto.newBuilder().setTaken(location)) : null);
+                random.nextInt(50) == 0 ? RawRecord.of(KeptProto.newBuilder().setTaken(location)) : null,
+                RecordKind.values()[random.nextInt(RecordKind.values().length)]);
         expected.put(number, record);
         return record;
     }

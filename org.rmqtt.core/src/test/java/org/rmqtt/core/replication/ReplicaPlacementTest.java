@@ -2,6 +2,7 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.function.LongConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -25,11 +26,23 @@ class ReplicaPlacementTest {
     private final List<Set<Long>> filled = new ArrayList<>();
     private final List<Consumer<Boolean>> filling = new ArrayList<>();
     private final ReplicaPlacement keeper =
-            new ReplicaPlacement(state::client, state::clients, this::fill, this::submit, () -> {});
+            new ReplicaPlacement(state::client, state::clients, new Inboxes(), this::submit, () -> {});
     private ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
     private boolean fillsAtOnce = true;
     private boolean isLogThere = true;
     private long index;
+
+    private final class Inboxes implements PrimaryInboxes {
+        @Override
+        public void fill(String clientId, long configuration, Set<Long> nodes, LongConsumer done) {
+            ReplicaPlacementTest.this.fill(clientId, configuration, nodes, isFilled -> done.accept(isFilled ? 0 : FAILED));
+        }
+
+        @Override
+        public boolean isBackfilling(String clientId) {
+            return false;
+        }
+    }
 
     private void fill(String client, long configuration, Set<Long> nodes, Consumer<Boolean> done) {
         assertThat(state.client(client).inbox().configuration()).isEqualTo(configuration);

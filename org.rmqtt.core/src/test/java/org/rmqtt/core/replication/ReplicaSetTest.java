@@ -2,6 +2,7 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.rmqtt.wire.BackfillProto;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -21,12 +22,12 @@ class ReplicaSetTest {
     private final TestInboxes process = new TestInboxes();
     private final InboxLog log = process.newLog(TERM);
     private final Link link = new Link();
-    private final LoopReplicator replicator = new LoopReplicator(process.loop, process.node, link);
+    private final LoopReplicator replicator = new LoopReplicator(process.loop, process.node, link, new BackfillScheduler(process.loop, link, new BackfillRate(process.node.env())));
     private final ReplicaSet replicas = replicator.lead("c", place(TERM, 1L, 2L), log, List.of(1L, 2L));
 
     private record Batch(long node, CopyChangeProto change, LongConsumer confirm) {}
 
-    private static final class Link implements ReplicaLink {
+    private static final class Link implements ReplicaLink, BackfillLink {
         final List<Batch> inFlight = new ArrayList<>();
         long term = TERM;
         long incarnation = 1;
@@ -35,6 +36,26 @@ class ReplicaSetTest {
         @Override
         public int minReplicas() {
             return minReplicas;
+        }
+
+        @Override
+        public boolean isEnabled() {
+            return false;
+        }
+
+        @Override
+        public void request(long node, String clientId, InboxPlace place, BackfillProto request) {
+            throw new AssertionError("no backfill runs");
+        }
+
+        @Override
+        public void finished(String clientId) {
+            throw new AssertionError("no backfill runs");
+        }
+
+        @Override
+        public void lost(String clientId, int messages) {
+            throw new AssertionError("no backfill runs");
         }
 
         @Override
@@ -189,7 +210,7 @@ class ReplicaSetTest {
     void aNodeThatHasCaughtUpIsAwaitedBeforeTheSharedStateNamesIt() {
         replicas.placed(place(TERM + 1, 1L));
         List<Boolean> caughtUp = new ArrayList<>();
-        replicas.fill(TERM + 1, Set.of(1L, 3L), caughtUp::add);
+        replicas.fill(TERM + 1, Set.of(1L, 3L), result -> caughtUp.add(result != PrimaryInboxes.FAILED));
         assertThat(caughtUp).isEmpty();
         confirm(3, TERM + 1);
         assertThat(caughtUp).containsExactly(true);
@@ -206,7 +227,7 @@ class ReplicaSetTest {
     void aNewFollowerThatHasNotAppliedTheConfigurationHasNotCaughtUp() {
         replicas.placed(place(TERM + 1, 1L));
         List<Boolean> caughtUp = new ArrayList<>();
-        replicas.fill(TERM + 1, Set.of(1L, 3L), caughtUp::add);
+        replicas.fill(TERM + 1, Set.of(1L, 3L), result -> caughtUp.add(result != PrimaryInboxes.FAILED));
 
         assertThat(confirm(3, TERM)).hasSize(1);
         assertThat(caughtUp).isEmpty();

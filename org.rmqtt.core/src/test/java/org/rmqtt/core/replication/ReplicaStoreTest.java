@@ -16,18 +16,18 @@ import org.rmqtt.wire.CopyChangeProto;
 class ReplicaStoreTest {
     private static final long INBOX = 7;
 
-    private final ReplicaStore store = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null);
+    private final ReplicaStore store = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, Runnable::run);
 
     /** A client has left this node, come back and left again; the second session, which has nothing yet, is the quicker one. */
     @Test
     void nobodyIsToldThatACopyIsMissingWhileASessionMayStillHaveIt() {
         List<Object> answers = new ArrayList<>();
         store.expect(INBOX);
-        store.snapshot(INBOX, answers::add);
+        store.snapshot(INBOX, true, answers::add);
         store.expect(INBOX);
 
         store.surrendered(INBOX, null);
-        store.snapshot(INBOX, answers::add);
+        store.snapshot(INBOX, true, answers::add);
         assertThat(answers).isEmpty();
 
         store.surrendered(INBOX, null);
@@ -49,7 +49,7 @@ class ReplicaStoreTest {
                 .forEach(command -> state.apply(state.appliedIndex() + 1, command));
         InboxPlace place = state.client("c").inbox();
         assertThat(place.isDroppedBy(3)).isTrue();
-        ReplicaStore third = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client);
+        ReplicaStore third = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, Runnable::run);
         third.take(CopyChangeProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())

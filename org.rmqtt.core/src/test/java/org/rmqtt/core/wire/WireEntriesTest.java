@@ -155,11 +155,11 @@ class WireEntriesTest {
                                     .setNumber(number))
                             .build()
                             .toByteArray());
-            assertThat(WireEntries.released(packetId, number))
+            assertThat(WireEntries.released(packetId, number, packetId * 7L))
                     .isEqualTo(KeptProto.newBuilder()
                             .setReleased(KeptReleasedProto.newBuilder()
                                     .setPacketId(packetId)
-                                    .setNumber(number))
+                                    .setNumber(number).setEntry(packetId * 7L))
                             .build()
                             .toByteArray());
         }

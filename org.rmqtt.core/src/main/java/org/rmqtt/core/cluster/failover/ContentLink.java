@@ -1,5 +1,6 @@
 package org.rmqtt.core.cluster.failover;
 
+import org.rmqtt.wire.BackfillProto;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -57,17 +58,31 @@ final class ContentLink {
     }
 
     /** Asks a node for what a session holds; one without a copy asks on. */
-    void askFor(Session session, InboxPlace place, long node, int question) {
+    void askFor(Session session, InboxPlace place, long node, int question, boolean listsBacklog) {
         ContentsProto.Builder asks = ContentsProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())
                 .setClientId(session.clientId())
                 .setQuestion(question)
+                .setListsBacklog(listsBacklog)
                 .setAsks(true);
         if (!place.copies().contains(node)) {
             asks.setReceiver(ownNode);
         }
         send(session.loop(), node, asks.build());
+    }
+
+    /** Sends a request of a backfill, or the reply to one. */
+    void backfill(SessionLoop loop, long node, String clientId, InboxPlace place, BackfillProto message) {
+        ContentsProto contents = ContentsProto.newBuilder()
+                .setInbox(place.id())
+                .setTerm(place.term())
+                .setClientId(clientId)
+                .setBackfill(message)
+                .build();
+        // a donor has to know how far its records count
+        ItemProto item = item(contents).toBuilder().setIndex(place.configuration()).build();
+        hub.lanes(loop).sendContents(node, item, applied -> {});
     }
 
     private void send(SessionLoop loop, long node, ContentsProto contents) {
@@ -106,7 +121,7 @@ final class ContentLink {
             return;
         }
         if (place.copies().contains(ownNode) || place.copies().isEmpty()) {
-            store.snapshot(question.getInbox(), parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
+            store.snapshot(question.getInbox(), question.getListsBacklog(), parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
         } else if (question.getReceiver() == fromNode) {
             place.copies().stream().filter(hub::hears).findFirst().ifPresent(copy -> send(loop, copy, question));
         }
@@ -125,13 +140,13 @@ final class ContentLink {
             for (StoredRecord stored : records) {
                 // release b10a2f72 reads the flag
                 CopyRecordProto record = stored.toWire().setUnsure(true).build();
-                if (bytes > 0 && bytes + record.getRecord().size() > hub.env().batchLimit(MAX_PART_BYTES)) {
+                if (bytes > 0 && bytes + record.getSerializedSize() > hub.env().batchLimit(MAX_PART_BYTES)) {
                     hub.lanes(loop).sendContents(toNode, item(part.build()), applied -> {});
                     part.clearRecords();
                     bytes = 0;
                 }
                 part.addRecords(record);
-                bytes += record.getRecord().size();
+                bytes += record.getSerializedSize();
             }
             hub.lanes(loop).sendContents(toNode, item(part.setLast(isLast).build()), applied -> {
                 if (!isLast) {

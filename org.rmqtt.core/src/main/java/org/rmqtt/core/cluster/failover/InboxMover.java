@@ -1,5 +1,10 @@
 package org.rmqtt.core.cluster.failover;
 
+import java.util.function.IntSupplier;
+import org.rmqtt.wire.BackfillProto;
+import org.rmqtt.core.replication.BackfillRate;
+import org.rmqtt.core.replication.BackfillScheduler;
+import org.rmqtt.core.replication.BackfillServer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -78,6 +83,10 @@ public final class InboxMover implements StateObserver, Inboxes {
     private final Map<Long, InboxRecovery> loading = new ConcurrentHashMap<>();
     private final RecoveryQueue line = new RecoveryQueue();
     private final ContentLink link;
+    private final BackfillServer backfillServer;
+    private final IntSupplier level;
+    /** Whether the sessions of this node have been told that the level allows checkpoints; the cluster's thread. */
+    private boolean wasBackfillEnabled;
     final SessionLosses losses;
 
     private final List<Runnable> afterwards = new ArrayList<>();
@@ -95,6 +104,7 @@ public final class InboxMover implements StateObserver, Inboxes {
      * @param homes the loop for the session of a client that comes without a connection
      * @param clients what is known of a client now, or null; any thread
      * @param allClients what is known of all
+     * @param level the level of the shared state; any thread
      * @param thread the cluster's thread, on which {@link #look} is called
      */
     public InboxMover(
@@ -108,6 +118,7 @@ public final class InboxMover implements StateObserver, Inboxes {
             PeerHub hub,
             LogSwitch log,
             SessionLosses losses,
+            IntSupplier level,
             ScheduledExecutorService thread) {
         this.losses = losses;
         this.ownNode = ownNode;
@@ -118,16 +129,19 @@ public final class InboxMover implements StateObserver, Inboxes {
         this.hub = hub;
         MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
         this.room = () -> budget.hasPlenty() ? budget.free() : 0;
-        this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients);
+        this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, thread);
+        this.level = level;
+        this.backfillServer = new BackfillServer(ownNode, store);
         this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room, this::requestResend);
 
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new LoopReplicator[loops.size()];
+        BackfillRate rate = new BackfillRate(nodeDelivery.journal().env());
         for (SessionLoop loop : loops) {
             copies[loop.index()] = new LoopReplicator(
-                    loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients, () -> policy));
+                    loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients, () -> policy), new BackfillScheduler(loop, new LoopBackfillLink(this, loop), rate));
         }
-        this.keeper = new ReplicaPlacement(clients, allClients, this::fill, log, this::lookSoon);
+        this.keeper = new ReplicaPlacement(clients, allClients, new LocalPrimaries(registry), log, this::lookSoon);
         this.thread = thread;
         hub.whenSilenceChanges(() -> {
             onLoops(LoopReplicator::unblock);
@@ -214,6 +228,11 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (rests) {
             return;
         }
+        if (wasBackfillEnabled != backfills()) {
+            wasBackfillEnabled = !wasBackfillEnabled;
+            // a queue that has grown under an earlier release may get no further message
+            registry.all().forEach(session -> session.loop().execute(session.inbox()::checkpointIfDue));
+        }
         if (isMember) {
             List<NodeRef> heard =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
@@ -229,20 +248,13 @@ public final class InboxMover implements StateObserver, Inboxes {
         return isMember && !hub.peers().isEmpty() && (keeper.single() > 0 || keeper.onlyHere() > 0);
     }
 
-    private void fill(String clientId, long configuration, Set<Long> nodes, Consumer<Boolean> done) {
-        Session session = registry.get(clientId);
-        if (session == null) {
-            done.accept(false);
-            return;
-        }
-        session.loop().execute(() -> {
-            ReplicaSet inbox = session.replicas();
-            if (inbox == null || inbox.hasEnded()) {
-                done.accept(false);
-            } else {
-                inbox.fill(configuration, nodes, done);
-            }
-        });
+    /** Whether all nodes can do without the backlog of an inbox at first; any thread. */
+    boolean backfills() {
+        return level.getAsInt() >= BrokerState.BACKFILLS;
+    }
+
+    void backfilled(String clientId) {
+        keeper.backfilled(clientId);
     }
 
     // ---- sessions that begin here
@@ -572,7 +584,20 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     /** Another node asks for what sessions hold, or answers. */
     public void onContents(long fromNode, ContentsProto contents, LoopDelivery delivery) {
-        link.onContents(fromNode, contents, delivery.loop());
+        BackfillProto backfill = contents.getBackfill();
+        InboxPlace place = contents.hasBackfill() ? place(contents.getClientId()) : null;
+        if (!contents.hasBackfill()) {
+            link.onContents(fromNode, contents, delivery.loop());
+        } else if (backfill.getIsReply()) {
+            LoopReplicator home = copies[Math.floorMod(backfill.getLoop(), copies.length)];
+            home.loop().execute(() -> home.backfills().onReply(fromNode, contents.getInbox(), contents.getTerm(), backfill));
+        } else if (place != null && place.id() == contents.getInbox() && place.term() == contents.getTerm()) {
+            backfillServer.handle(
+                    place,
+                    backfill,
+                    delivery.persistence().journal(),
+                    reply -> link.backfill(delivery.loop(), fromNode, contents.getClientId(), place, reply));
+        }
     }
 
     /** The session that waits for what an inbox has, or null. */

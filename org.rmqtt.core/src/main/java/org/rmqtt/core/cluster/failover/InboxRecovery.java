@@ -9,8 +9,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
-import org.rmqtt.core.inbox.Owner;
-import org.rmqtt.core.inbox.ReceivedRecord;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.replication.ReplicaSnapshot;
@@ -125,7 +123,7 @@ final class InboxRecovery {
             look();
         } else if (next != -1) {
             asked.add(next);
-            mover.link().askFor(session, place, next, question);
+            mover.link().askFor(session, place, next, question, mover.backfills() && !place.copies().isEmpty());
         } else {
             asked.clear();
         }
@@ -133,7 +131,7 @@ final class InboxRecovery {
 
     private void look() {
         looks = true;
-        mover.store().snapshot(inbox(), snapshot -> session.loop().execute(() -> readOwn(snapshot)));
+        mover.store().snapshot(inbox(), true, snapshot -> session.loop().execute(() -> readOwn(snapshot)));
         session.loop().schedule(() -> looks = false, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -166,7 +164,7 @@ final class InboxRecovery {
     private void readOwn(ReplicaSnapshot snapshot, InboxLoader loader) {
         snapshot.next((records, isLast) -> {
             records.forEach(
-                    record -> loader.add(record, snapshot.get(record.number()).location() != 0));
+                    record -> loader.add(record, snapshot.isInJournal(record.number())));
             if (isLast) {
                 loader.finish(snapshot::get, mover.journal().current(), () -> session.loop()
                         .execute(() -> takeOwn(snapshot, loader)));
@@ -227,15 +225,14 @@ final class InboxRecovery {
         Answer answer = answers.computeIfAbsent(
                 part.getQuestion(), question -> new Answer(new RecordSet(mover.journal()), mover.newLoader()));
         for (CopyRecordProto record : part.getRecordsList()) {
-            answer.records().add(record.getNumber(), ReceivedRecord.of(record), false);
-            answer.loader()
-                    .add(
-                            new StoredRecord(record.getNumber(), record.getRecord(), null, record.getShared()),
-                            mover.journal().isOn());
+            answer.records().add(record);
+            answer.loader().add(StoredRecord.of(record), mover.journal().isOn());
         }
         if (part.getLast()) {
-            answer.loader().finish(answer.records()::get, mover.journal().current(), () -> session.loop()
-                    .execute(() -> take(giver, part.getQuestion())));
+            Runnable take = () -> session.loop().execute(() -> take(giver, part.getQuestion()));
+            // a previous session of this node may have the backlog
+            answer.loader().finish(answer.records()::get, mover.journal().current(), () -> mover.store()
+                    .afterSurrender(inbox(), take));
         }
     }
 
@@ -263,11 +260,10 @@ final class InboxRecovery {
         if (place.copies().isEmpty()) {
             mover.losses.salvaged(session.clientId(), giver);
         }
-        // first: a crash leaves either the replica that this node had, or all of the new one
-        records.assign(Owner.ofInbox(inbox()));
-        mover.store().forget(inbox());
+        mover.store().supersede(records, place);
         InboxLog log = InboxLog.uncommitted(
                 records, session.context().delivery().persistence().journal());
+        loader.prepare(log);
         session.restore(log, loader, mover.on(session.loop()).lead(session.clientId(), place, log, List.of(giver)));
         end();
     }

@@ -38,6 +38,12 @@ public final class SessionLosses {
         count(Counter.SESSION_SALVAGED);
     }
 
+    /** A part of a session's backlog was only on nodes whose storage is gone. */
+    void backlogLost(String clientId, int messages) {
+        LOG.error("Session {} has lost {} queued messages: no node has their records any more", clientId, messages);
+        count(Counter.SESSION_SALVAGED);
+    }
+
     /** Ends a session of which no node has records, so that its client gets Session Present 0. A newer claim makes this fail. */
     void end(NodeRef own, String clientId, long epoch, Runnable done) {
         log.submit(new Command.Terminated(own, clientId, epoch, env.currentTimeMillis()), reply -> {

@@ -1,0 +1,160 @@
+package org.rmqtt.bench.cluster;
+
+import static org.rmqtt.bench.cluster.ClusterFigures.say;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Measures how long a client and its publisher wait when the client's session moves or fails over: first with nothing queued, then
+ * with a backlog. At the end the client reads everything, which must be complete and in order.
+ */
+final class BacklogBenchmark {
+    private static final int MESSAGE_BYTES = 10_000;
+    private static final int WINDOW = 200;
+    private static final long PROBE_MILLIS = 20;
+    /** The publisher is watched for so long after a step. */
+    private static final long WATCH_MILLIS = 3000;
+
+    private static final String CLIENT = "backlog";
+
+    private final BenchCluster cluster;
+    private final long megabytes;
+    private final AtomicLong worstNanos = new AtomicLong();
+    private final AtomicLong acknowledged = new AtomicLong();
+    private volatile boolean isProbing;
+    private long published;
+
+    BacklogBenchmark(BenchCluster cluster, long megabytes) {
+        this.cluster = cluster;
+        this.megabytes = megabytes;
+    }
+
+    void run() throws IOException, InterruptedException {
+        try (MqttClient client = new MqttClient(cluster.ports().get(0))) {
+            client.connect(CLIENT, false);
+            client.subscribe(CLIENT);
+        }
+        measure("warm-up");
+        measure("nothing queued");
+        long start = System.nanoTime();
+        fill(megabytes * 1_000_000 / MESSAGE_BYTES);
+        say("backlog: queued %d MB in %.0f s", megabytes, seconds(System.nanoTime() - start));
+        measure(megabytes + " MB queued");
+        readAll();
+    }
+
+    /** Moves the client over all nodes, and then kills the last of them. */
+    private void measure(String label) throws IOException, InterruptedException {
+        BenchNode leader = cluster.leader();
+        List<BenchNode> others = cluster.except(leader);
+        BenchNode last = others.get(1);
+        try (MqttClient publisher = MqttClient.connected(leader.mqttPort, "publisher")) {
+            isProbing = true;
+            CompletableFuture<Void> probing =
+                    CompletableFuture.runAsync(() -> probe(publisher), task -> new Thread(task, "probe").start());
+            for (BenchNode node : List.of(others.get(0), leader, last)) {
+                worstNanos.set(0);
+                long connAck = visit(node);
+                say("backlog: %s, move to node %d: CONNACK %.2f s, slowest PUBACK %.2f s", label, node.id, seconds(connAck), watch());
+            }
+            awaitBackfill(label + ", after the moves");
+            worstNanos.set(0);
+            last.kill();
+            say("backlog: %s, failover: slowest PUBACK %.2f s", label, watch());
+            awaitBackfill(label + ", after the failover");
+            isProbing = false;
+            probing.join();
+        }
+        last.launch();
+        cluster.awaitUp(last);
+    }
+
+    /** Connects the client, which acknowledges nothing; returns the nanoseconds until CONNACK. */
+    private static long visit(BenchNode node) throws IOException {
+        try (MqttClient client = new MqttClient(node.mqttPort)) {
+            long start = System.nanoTime();
+            if (!client.connect(CLIENT, false)) {
+                throw new IOException("the session is gone");
+            }
+            return System.nanoTime() - start;
+        }
+    }
+
+    /** The slowest PUBACK in seconds, until some time after the publisher has been served again. */
+    private double watch() throws InterruptedException {
+        long before = acknowledged.get();
+        while (acknowledged.get() < before + 2 && isProbing) {
+            Thread.sleep(PROBE_MILLIS);
+        }
+        Thread.sleep(WATCH_MILLIS);
+        return seconds(worstNanos.get());
+    }
+
+    private void awaitBackfill(String label) throws IOException, InterruptedException {
+        long start = System.nanoTime();
+        worstNanos.set(0);
+        BenchNode leader = cluster.leader();
+        while (leader.figures().getOrDefault("sessions_backfilling", 0L) > 0) {
+            Thread.sleep(500);
+        }
+        say("backlog: %s: backfilled in %.0f s more, slowest PUBACK %.2f s", label, seconds(System.nanoTime() - start), watch());
+    }
+
+    private void probe(MqttClient publisher) {
+        try {
+            while (isProbing) {
+                long start = System.nanoTime();
+                publish(publisher, Long.BYTES);
+                publisher.await(MqttClient.PUBACK);
+                worstNanos.accumulateAndGet(System.nanoTime() - start, Math::max);
+                acknowledged.incrementAndGet();
+                Thread.sleep(PROBE_MILLIS);
+            }
+        } catch (IOException | InterruptedException e) {
+            isProbing = false;
+            throw new IllegalStateException("the publisher has failed", e);
+        }
+    }
+
+    private void publish(MqttClient publisher, int bytes) throws IOException {
+        publisher.publish(CLIENT, ByteBuffer.allocate(bytes).putLong(published++).array());
+    }
+
+    private void fill(long messages) throws IOException {
+        try (MqttClient publisher = MqttClient.connected(cluster.ports().get(0), "publisher")) {
+            for (long i = 0; i < messages + WINDOW; i++) {
+                if (i < messages) {
+                    publish(publisher, MESSAGE_BYTES);
+                }
+                if (i >= WINDOW) {
+                    publisher.await(MqttClient.PUBACK);
+                }
+            }
+        }
+    }
+
+    private void readAll() throws IOException {
+        long start = System.nanoTime();
+        try (MqttClient client = new MqttClient(cluster.ports().get(0))) {
+            client.connect(CLIENT, false);
+            for (long next = 0; next < published; next++) {
+                MqttClient.Packet packet = client.await(MqttClient.PUBLISH);
+                // behind the topic and the packet identifier
+                long number = ByteBuffer.wrap(packet.body()).getLong(2 + packet.number(0) + 2);
+                if (number != next) {
+                    throw new IOException("expected message " + next + ", but received " + number);
+                }
+            }
+        }
+        say("backlog: received all %d messages once and in order, in %.0f s", published, seconds(System.nanoTime() - start));
+    }
+
+    private static double seconds(long nanos) {
+        return (double) nanos / TimeUnit.SECONDS.toNanos(1);
+    }
+}

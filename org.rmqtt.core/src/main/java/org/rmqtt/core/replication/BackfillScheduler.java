@@ -1,0 +1,109 @@
+package org.rmqtt.core.replication;
+
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.wire.BackfillProto;
+
+/** Gives the backfills of one loop their turns: a few transfers at a time, at a bounded rate. Confined to the loop. */
+public final class BackfillScheduler {
+    private static final int MAX_IN_FLIGHT = 4;
+    private static final long TIMEOUT_MILLIS = 2000;
+    private static final long RETRY_MILLIS = 100;
+
+    final BackfillLink link;
+    private final SessionLoop loop;
+    private final BackfillRate rate;
+    // each inbox is in one of these at most
+    private final Set<Backfill> urgent = new LinkedHashSet<>();
+    private final Set<Backfill> background = new LinkedHashSet<>();
+    private final Map<Long, Backfill> inFlight = new HashMap<>();
+    private long lastId;
+    private boolean isPacing;
+
+    /** The scheduler of a loop; all of a node share the rate. */
+    public BackfillScheduler(SessionLoop loop, BackfillLink link, BackfillRate rate) {
+        this.loop = loop;
+        this.link = link;
+        this.rate = rate;
+    }
+
+    /** Queues an inbox that has no transfer in flight. */
+    void add(Backfill backfill, boolean isUrgent) {
+        assert loop.isInside() && !inFlight.containsValue(backfill);
+        if (isUrgent) {
+            background.remove(backfill);
+            urgent.add(backfill);
+        } else if (!urgent.contains(backfill)) {
+            background.add(backfill);
+        }
+        loop.execute(this::start);
+    }
+
+    /** The same after a while, for an inbox that waits for a node or the journal. */
+    void retry(Backfill backfill) {
+        loop.schedule(backfill::resume, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void start() {
+        while (inFlight.size() < MAX_IN_FLIGHT && (!urgent.isEmpty() || (!background.isEmpty() && !isPaced()))) {
+            Iterator<Backfill> first = (urgent.isEmpty() ? background : urgent).iterator();
+            Backfill next = first.next();
+            first.remove();
+            long id = ++lastId;
+            inFlight.put(id, next);
+            if (next.begin(BackfillProto.newBuilder().setId(id).setLoop(loop.index()))) {
+                loop.schedule(() -> timeOut(id), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+            } else {
+                inFlight.remove(id);
+            }
+        }
+    }
+
+    private boolean isPaced() {
+        long delay = rate.delayNanos();
+        if (delay > 0 && !isPacing) {
+            isPacing = true;
+            loop.schedule(
+                    () -> {
+                        isPacing = false;
+                        start();
+                    },
+                    delay,
+                    TimeUnit.NANOSECONDS);
+        }
+        return delay > 0;
+    }
+
+    private void timeOut(long id) {
+        Backfill backfill = inFlight.remove(id);
+        if (backfill != null) {
+            backfill.timedOut();
+            start();
+        }
+    }
+
+    /** Whether a transfer has neither finished nor timed out. */
+    boolean isInFlight(long id) {
+        return inFlight.containsKey(id);
+    }
+
+    void moved(long bytes) {
+        rate.moved(bytes);
+    }
+
+    /** Another node has replied to a request for an inbox. */
+    public void onReply(long node, long inbox, long term, BackfillProto reply) {
+        assert loop.isInside();
+        Backfill backfill = inFlight.get(reply.getId());
+        if (backfill != null && backfill.awaits(node, inbox, term)) {
+            inFlight.remove(reply.getId());
+            backfill.onReply(reply);
+            start();
+        }
+    }
+}
