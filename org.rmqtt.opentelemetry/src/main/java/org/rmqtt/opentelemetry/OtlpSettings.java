@@ -110,7 +110,7 @@ record OtlpSettings(
         return headers;
     }
 
-    private static String authorities(String file) {
+    static String authorities(String file) {
         if (file.isEmpty()) {
             return "";
         }

@@ -24,6 +24,7 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.broker.PluginRegistry.PluginException;
 import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
@@ -62,6 +63,7 @@ public final class Commands {
     private final BrokerRuntime runtime;
     private final PluginRegistry plugins;
     private final ConfigurationAdmin configurations;
+    private final NodeConfig config;
     private final AllNodes nodes;
 
     /** Commands on the broker of this node. */
@@ -70,7 +72,9 @@ public final class Commands {
             @Reference BrokerRuntime runtime,
             @Reference PluginRegistry plugins,
             @Reference ConfigurationAdmin configurations,
+            @Reference NodeConfig config,
             @Reference AllNodes nodes) {
+        this.config = config;
         this.nodes = nodes;
         this.runtime = runtime;
         this.plugins = plugins;
@@ -191,7 +195,10 @@ public final class Commands {
     public String plugins(@Descriptor("start or stop") String verb, @Descriptor("the name of the plug-in") String name)
             throws PluginException {
         switch (verb) {
-            case "start" -> plugins.start(name);
+            case "start" -> {
+                config.requireStartable(name);
+                plugins.start(name);
+            }
             case "stop" -> plugins.stop(name);
             default -> throw new UsageException("expected plugins start|stop NAME, found " + verb);
         }

@@ -1,7 +1,8 @@
 package org.rmqtt.tenants;
 
+import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
@@ -16,7 +17,7 @@ final class TenantsCheck implements SettingsCheck {
 
     /** The shipped file has no source, which is no error until the plug-in starts. */
     @Override
-    public List<Finding> checkStart(Table settings, Map<String, Object> node) {
+    public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
         return new TenantPolicy(settings).lacksSource()
                 ? List.of(Finding.invalid("", TenantPolicy.NO_SOURCE))
                 : List.of();

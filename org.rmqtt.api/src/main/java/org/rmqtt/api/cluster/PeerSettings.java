@@ -1,11 +1,13 @@
 package org.rmqtt.api.cluster;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tls.FileChecks;
 import org.rmqtt.api.tls.SecretTls;
 
 /**
@@ -16,6 +18,14 @@ public final class PeerSettings {
     private static final String NODE_ADDRESSES = "node_grpc_addrs";
 
     private PeerSettings() {}
+
+    /** Reads the files of {@code tls.certificate}, {@code tls.key} and {@code tls.trusted}. */
+    public static List<Finding> checkFiles(Table settings) {
+        return new FileChecks(settings, Path::of)
+                .identity("tls.certificate", "tls.key", "tls.key_password")
+                .authorities("tls.trusted")
+                .findings();
+    }
 
     /**
      * Finds what would keep a node from opening its cluster ports.

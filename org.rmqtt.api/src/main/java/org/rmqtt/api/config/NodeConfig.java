@@ -35,4 +35,11 @@ public interface NodeConfig {
      * @throws IOException if the changes cannot be persisted
      */
     void configure(String plugin, Map<String, ?> changes) throws IOException;
+
+    /**
+     * Checks that a stopped plug-in could use its settings on this node. Blocks.
+     *
+     * @throws IllegalArgumentException if it could not; the message says why
+     */
+    void requireStartable(String plugin);
 }

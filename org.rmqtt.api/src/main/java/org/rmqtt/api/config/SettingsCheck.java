@@ -1,7 +1,9 @@
 package org.rmqtt.api.config;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -9,8 +11,8 @@ import org.osgi.annotation.versioning.ConsumerType;
  * a constructor without arguments.
  *
  * <p>It also runs while its bundle is not installed, and in {@code rmqttd check}, which has no framework. It may therefore use only
- * the JDK, this API and the classes of its own jar and of its nested jars. It must be thread-safe, must not block, and must
- * have no side effects.
+ * the JDK, this API and the classes of its own jar and of its nested jars. It must be thread-safe and must have no side
+ * effects. Only {@link #checkUsable} may block.
  */
 @ConsumerType
 public interface SettingsCheck {
@@ -20,6 +22,21 @@ public interface SettingsCheck {
      * @throws InvalidSettingException instead of returning one finding that rejects the settings
      */
     default List<Finding> check(Table settings) {
+        return List.of();
+    }
+
+    /**
+     * Finds what would keep the plug-in from using valid settings on this node, such as a required key that is not set or a file
+     * that cannot be read. It may read local files, but must not connect to a server.
+     *
+     * <p>The broker calls this before it starts the plug-in at run time, and before it changes the settings of a running one. A
+     * {@link Finding.Kind#INVALID} finding refuses both, and a {@link Finding.Kind#FLAW} only a change. A finding whose text
+     * also applies to the previous settings refuses nothing. {@code rmqttd check} reports all findings.
+     *
+     * @param files resolves a file name as {@link ConfigFile#beside} does
+     * @throws IllegalArgumentException instead of returning one invalid finding
+     */
+    default List<Finding> checkUsable(Table settings, Function<String, Path> files) {
         return List.of();
     }
 

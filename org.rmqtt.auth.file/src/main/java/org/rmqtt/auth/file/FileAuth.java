@@ -18,6 +18,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -137,27 +138,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     private void load() {
         try {
-            AtomicInteger wrong = new AtomicInteger();
-            Map<String, PasswordFile.User> parsed = file.parse(read(), problem -> {
-                if (wrong.incrementAndGet() <= MOST_PROBLEMS) {
-                    LOG.error("{}", problem);
-                }
-            });
-            if (users == null || watched.isUnchanged()) {
-                Map<String, PasswordFile.User> now = overrides.over(parsed);
-                configured = parsed;
-                users = now;
-                hashes = now.entrySet().stream()
-                        .collect(Collectors.toUnmodifiableMap(
-                                Map.Entry::getKey, user -> user.getValue().hash()));
-                proven.keySet().retainAll(new HashSet<>(now.values()));
-                services.changed();
-                LOG.info(
-                        "Loaded password file {}: {} users{}",
-                        file.path(),
-                        now.size(),
-                        wrong.get() == 0 ? "" : ", " + wrong + " invalid lines");
-            }
+            load(Map.of());
         } catch (IOException e) {
             LOG.warn(
                     "Failed to read password file {}; {}",
@@ -168,15 +149,41 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         }
     }
 
-    /** In a read-only directory, all users may have been added at run time. */
-    private String read() throws IOException {
-        try {
-            return watched.read();
-        } catch (NoSuchFileException e) {
-            if (!configured.isEmpty() || overrides.isEmpty()) {
-                throw e;
+    /** Reads the file, and persists those of the changes that it does not have. */
+    private void load(Map<String, String> changes) throws IOException {
+        AtomicInteger wrong = new AtomicInteger();
+        Map<String, PasswordFile.User> parsed = read(!changes.isEmpty(), problem -> {
+            if (wrong.incrementAndGet() <= MOST_PROBLEMS) {
+                LOG.error("{}", problem);
             }
-            return "";
+        });
+        overrides.put(changes, parsed);
+        if (users == null || watched.isUnchanged()) {
+            Map<String, PasswordFile.User> now = overrides.over(parsed);
+            configured = parsed;
+            users = now;
+            hashes = now.entrySet().stream()
+                    .collect(Collectors.toUnmodifiableMap(
+                            Map.Entry::getKey, user -> user.getValue().hash()));
+            proven.keySet().retainAll(new HashSet<>(now.values()));
+            services.changed();
+            LOG.info(
+                    "Loaded password file {}: {} users{}",
+                    file.path(),
+                    now.size(),
+                    wrong.get() == 0 ? "" : ", " + wrong + " invalid lines");
+        }
+    }
+
+    private Map<String, PasswordFile.User> read(boolean isEdit, Consumer<String> problems) throws IOException {
+        try {
+            return file.parse(watched.read(), problems);
+        } catch (NoSuchFileException e) {
+            // in a read-only directory, all users may have been added at run time
+            if (isEdit || (configured.isEmpty() && !overrides.isEmpty())) {
+                return configured;
+            }
+            throw e;
         }
     }
 
@@ -272,12 +279,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                         "Failed to write password file {}; persisting the change in the data directory",
                         file.describe(e));
             }
-            overrides.put(
-                    changes,
-                    Files.exists(file.path())
-                            ? file.parse(WatchedFile.text(file.path()).text(), problem -> {})
-                            : configured);
-            load();
+            load(changes);
             return wasThere;
         } catch (IOException e) {
             throw new IOException(file.describe(e), e);

@@ -1,14 +1,17 @@
 package org.rmqtt.auth.http;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tls.FileChecks;
 
-/** Checks that both requests of {@code rmqtt-auth-http} can be built. */
+/** Checks that both requests of {@code rmqtt-auth-http} can be built, and that its TLS files can be used. */
 final class HttpCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
@@ -25,5 +28,13 @@ final class HttpCheck implements SettingsCheck {
             }
         }
         return found;
+    }
+
+    @Override
+    public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+        return new FileChecks(settings, files)
+                .authorities("tls.ca")
+                .identity("tls.cert", "tls.key", "tls.key_password")
+                .findings();
     }
 }

@@ -2,6 +2,7 @@ package org.rmqtt.auth.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,33 +12,32 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
 
 class HttpCheckTest {
-    private final KeySchema schema = KeySchema.of(HttpConfig.class);
-
-    private List<Finding> findings(String key, String value) {
+    /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            http_auth_req.params.user | %u |
+            http_headers.X-Key | hidden |
+            http_acl_req.params.topic | %t | requires http_acl_req.url
+            http_headers.X Key | hidden | invalid in HTTP
+            tls.ca | absent | no such file
+            tls.cert | pom.xml | tls.cert: pom.xml
+            """)
+    void rejectsOnlyWhatWouldRefuseClients(String key, String value, String reason) {
         Map<String, Object> settings = new HashMap<>(Map.of("http_auth_req.url", "http://auth/login"));
         settings.put(key, value);
-        return schema.read(settings).findings();
-    }
+        KeySchema.Reading reading = KeySchema.of(HttpConfig.class).read(settings);
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {"http_auth_req.params.user | %u", "http_headers.X-Key | hidden"})
-    void acceptsWhatThePlugInCanUse(String key, String value) {
-        assertThat(findings(key, value)).isEmpty();
-    }
+        List<Finding> findings = reading.findings().isEmpty()
+                ? new HttpCheck().checkUsable(reading.settings(), Path::of)
+                : reading.findings();
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "http_acl_req.params.topic | %t | requires http_acl_req.url",
-                "http_headers.X Key | hidden | invalid in HTTP"
-            })
-    void rejectsWhatWouldRefuseAllClients(String key, String value, String reason) {
-        assertThat(findings(key, value)).singleElement().satisfies(finding -> {
-            assertThat(finding.kind()).isEqualTo(Finding.Kind.INVALID);
-            assertThat(finding.text()).contains(reason).doesNotContain("hidden");
-        });
+        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
+                        finding.kind() + " " + finding.text())
+                .matches("INVALID .*")
+                .contains(reason)
+                .doesNotContain("hidden"));
     }
 }

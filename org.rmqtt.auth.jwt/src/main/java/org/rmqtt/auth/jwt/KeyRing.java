@@ -107,14 +107,19 @@ final class KeyRing implements AutoCloseable {
 
     private static KeyRing ofFile(
             Path file, Function<String, List<JsonWebKey>> format, ScheduledExecutorService thread) {
+        return new KeyRing(
+                file.toString(),
+                () -> CompletableFuture.supplyAsync(() -> bytes(file), thread),
+                format,
+                read(file, format),
+                PAUSE,
+                thread);
+    }
+
+    /** The keys in a file. An {@link IllegalArgumentException} names the file and says why it has none. */
+    static List<JsonWebKey> read(Path file, Function<String, List<JsonWebKey>> format) {
         try {
-            return new KeyRing(
-                    file.toString(),
-                    () -> CompletableFuture.supplyAsync(() -> bytes(file), thread),
-                    format,
-                    format.apply(text(bytes(file))),
-                    PAUSE,
-                    thread);
+            return format.apply(text(bytes(file)));
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(file + ": " + e.getMessage(), e);
         }

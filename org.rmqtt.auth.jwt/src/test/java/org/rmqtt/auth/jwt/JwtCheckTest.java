@@ -2,6 +2,7 @@ package org.rmqtt.auth.jwt;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -11,35 +12,35 @@ import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
 
 class JwtCheckTest {
-    private final KeySchema schema = KeySchema.of(JwtConfig.class);
-
-    private List<Finding> findings(String key, String value) {
+    /** A row without a reason is accepted. The file {@code pom.xml} exists, and has no key or certificate. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            textBlock =
+                    """
+            hmac_secret | b3RoZXI= |
+            jwks | https://idp/keys |
+            hmac_secret | hidden! | not valid Base64
+            hmac_secret | '' | no verification key
+            public_key | key.pem | no verification key
+            encrypt | public-key | requires public_key
+            from | username | no verification key
+            jwks | absent | file not found
+            jwks | pom.xml | not a valid JSON Web Key Set
+            """)
+    void rejectsOnlyWhatWouldRefuseClients(String key, String value, String reason) {
         Map<String, Object> settings = new HashMap<>(Map.of("hmac_base64", "true"));
         settings.put(key, value);
-        return schema.read(settings).findings();
-    }
+        KeySchema.Reading reading = KeySchema.of(JwtConfig.class).read(settings);
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {"hmac_secret | b3RoZXI=", "jwks | keys.json", "from | username"})
-    void acceptsWhatThePlugInCanUse(String key, String value) {
-        assertThat(findings(key, value)).isEmpty();
-    }
+        List<Finding> findings = reading.findings().isEmpty()
+                ? new JwtCheck().checkUsable(reading.settings(), Path::of)
+                : reading.findings();
 
-    @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            value = {
-                "hmac_secret | hidden! | not valid Base64",
-                "hmac_secret | '' | no verification key",
-                "public_key | key.pem | no verification key",
-                "encrypt | public-key | requires public_key"
-            })
-    void rejectsWhatWouldRefuseAllClients(String key, String value, String reason) {
-        assertThat(findings(key, value)).singleElement().satisfies(finding -> {
-            assertThat(finding.kind()).isEqualTo(Finding.Kind.INVALID);
-            assertThat(finding.text()).contains(reason).doesNotContain("hidden");
-        });
+        assertThat(findings).hasSize(reason == null ? 0 : 1).allSatisfy(finding -> assertThat(
+                        finding.kind() + " " + finding.text())
+                .matches("INVALID .*")
+                .contains(reason)
+                .doesNotContain("hidden"));
     }
 }

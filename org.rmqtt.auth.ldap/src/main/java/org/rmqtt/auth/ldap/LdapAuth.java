@@ -17,7 +17,6 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
-import org.rmqtt.api.config.Table;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
@@ -64,8 +63,7 @@ public final class LdapAuth implements Authenticator, PluginFigures, AlarmSource
     void modified(Map<String, Object> properties) {
         services.configure(() -> {
             LdapConfig config = new Settings(PID).strictlyAs(LdapConfig.class, properties);
-            Table settings = KeySchema.of(LdapConfig.class).read(properties).settings();
-            new KeySchema.Reading(settings, LdapCheck.findings(settings)).usable();
+            KeySchema.of(LdapConfig.class).read(properties).usable();
             Setup before = setup;
             setup = new Setup(new Directory(config), new Servers(config, services.file(config.tls_ca())));
             checks.setThreads(config.pool__size());

@@ -4,33 +4,24 @@ import com.unboundid.ldap.sdk.DN;
 import com.unboundid.ldap.sdk.Filter;
 import com.unboundid.ldap.sdk.LDAPException;
 import com.unboundid.ldap.sdk.LDAPURL;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import org.rmqtt.api.config.DeclaredKey;
+import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.tls.FileChecks;
 
 /** Checks the settings of {@code rmqtt-auth-ldap} without connecting. */
 final class LdapCheck implements SettingsCheck {
-    /** The jar may be deployed before its file is written; the plug-in refuses clients until then. */
+    @Override
+    public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+        return new FileChecks(settings, files).authorities("tls.ca").findings();
+    }
+
     @Override
     public List<Finding> check(Table settings) {
-        return isEmpty(settings) ? List.of() : findings(settings);
-    }
-
-    @Override
-    public List<Finding> checkStart(Table settings, Map<String, Object> node) {
-        return isEmpty(settings) ? findings(settings) : List.of();
-    }
-
-    private static boolean isEmpty(Table settings) {
-        return DeclaredKey.of(LdapConfig.class).stream().noneMatch(key -> settings.has(key.name()));
-    }
-
-    /** Everything that keeps the plug-in from using these settings. */
-    static List<Finding> findings(Table settings) {
         List<Finding> found = new ArrayList<>();
         for (String key : List.of("url", "base_dn", "username_attribute", "group_member_attribute")) {
             if (settings.text(key).isBlank()) {

@@ -21,7 +21,6 @@ import org.osgi.service.component.annotations.Modified;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
-import org.rmqtt.api.config.Table;
 import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.security.AuthDecision;
@@ -74,8 +73,7 @@ public final class SqlAuth implements Authenticator, PluginFigures, AlarmSource 
     void modified(Map<String, Object> properties) {
         services.configure(() -> {
             SqlConfig config = new Settings(PID).strictlyAs(SqlConfig.class, properties);
-            Table settings = KeySchema.of(SqlConfig.class).read(properties).settings();
-            new KeySchema.Reading(settings, SqlCheck.findings(settings)).usable();
+            KeySchema.of(SqlConfig.class).read(properties).usable();
             Setup before = setup;
             setup = new Setup(
                     new Database(config),

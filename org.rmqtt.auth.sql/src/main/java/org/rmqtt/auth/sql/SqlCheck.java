@@ -1,16 +1,19 @@
 package org.rmqtt.auth.sql;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 
-/** Checks the settings of {@code rmqtt-auth-sql} without loading a driver, which would register itself with the JVM. */
+/**
+ * Checks the settings of {@code rmqtt-auth-sql} without loading a driver, which would register itself with the JVM. No message quotes
+ * the URL, which may have a password.
+ */
 final class SqlCheck implements SettingsCheck {
     /** PostgreSQL's driver needs a slash after the hosts; without hosts it connects to localhost. */
     private static final Pattern URL = Pattern.compile("(?s)jdbc:(?:postgresql://(?<postgresql>[^/?@]*)/[^/?]*"
@@ -19,23 +22,13 @@ final class SqlCheck implements SettingsCheck {
     private static final Pattern HOST = Pattern.compile("address=.*|(?:\\[[^]]+]|[^:]*)(?::(?<port>\\d{1,5}))?");
     private static final int MAX_PORT = 65_535;
 
-    /** The jar may be deployed before its file is written; the plug-in refuses clients until then. */
+    @Override
+    public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+        return UrlOptions.check(settings.text("url"));
+    }
+
     @Override
     public List<Finding> check(Table settings) {
-        return isEmpty(settings) ? List.of() : findings(settings);
-    }
-
-    @Override
-    public List<Finding> checkStart(Table settings, Map<String, Object> node) {
-        return isEmpty(settings) ? findings(settings) : List.of();
-    }
-
-    private static boolean isEmpty(Table settings) {
-        return DeclaredKey.of(SqlConfig.class).stream().noneMatch(key -> settings.has(key.name()));
-    }
-
-    /** Everything that keeps the plug-in from using these settings. No message quotes the URL, which may have a password. */
-    static List<Finding> findings(Table settings) {
         List<Finding> found = new ArrayList<>();
         if (!isValid(settings.text("url"))) {
             found.add(Finding.invalid(

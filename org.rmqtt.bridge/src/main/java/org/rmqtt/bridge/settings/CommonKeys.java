@@ -37,7 +37,7 @@ final class CommonKeys {
     @MoreKeys(
             include = Tasks.class,
             expandsVariables = true,
-            checks = UniqueNames.class,
+            checks = {UniqueNames.class, TlsFilesCheck.class},
             manual = "bridges.md#Keys of all bridges",
             prefix = BRIDGE,
             keys = {

@@ -30,6 +30,7 @@ import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.config.sync.ConfigFiles;
+import org.rmqtt.config.sync.UsabilityCheck;
 import org.rmqtt.config.toml.TomlFile;
 import org.rmqtt.config.toml.TomlLiteral;
 
@@ -44,7 +45,7 @@ public final class ConfigCheck {
     private final List<Problem> problems = new ArrayList<>();
     private final PrintStream out;
     private final PluginCatalog catalog;
-    private final Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
+    private Set<String> started;
     private Loaded loaded;
 
     private ConfigCheck(PrintStream out, PluginCatalog catalog) throws IOException {
@@ -77,7 +78,7 @@ public final class ConfigCheck {
                 options,
                 text -> check.problems.add(new Problem(Problem.Severity.WARNING, text)));
         try {
-            check.read(files.sources(files.texts()), List.of(arguments[2].split("\\s*,\\s*")));
+            check.read(files, List.of(arguments[2].split("\\s*,\\s*")));
         } catch (IllegalArgumentException e) {
             check.problems.add(new Problem(Problem.Severity.ERROR, e.getMessage()));
         }
@@ -119,27 +120,22 @@ public final class ConfigCheck {
                 pluginsDir.isEmpty() ? null : pluginsDir);
     }
 
-    private void read(Sources sources, List<String> bundled) {
+    private void read(ConfigFiles files, List<String> bundled) throws IOException {
+        Sources sources = files.sources(files.texts());
         loaded = Loader.load(sources, catalog);
-        Map<String, Object> plugins = loaded.properties().get("org.rmqtt.plugins");
-        started.addAll(DefaultPlugins.FIRST);
-        started.addAll(DefaultPlugins.LATER);
-        started.addAll(List.of((String[]) plugins.get("default_startups")));
-        List.of((String[]) plugins.getOrDefault("disabled_default_startups", new String[0]))
-                .forEach(started::remove);
-        started.addAll(catalog.startedByDeployment());
+        started = loaded.started(catalog);
         Set<String> there = new TreeSet<>(bundled);
         there.addAll(DefaultPlugins.OF_THE_CORE);
 
         sources.main().forEach(file -> print(file, "", this::ofMain));
         sources.plugins()
-                .forEach((plugin, files) -> files.forEach(file -> print(
+                .forEach((plugin, own) -> own.forEach(file -> print(
                         file,
                         started.contains(plugin) ? "" : " (plug-in not started)",
                         path -> ofPlugin(plugin, path))));
         line("plug-ins: " + String.join(", ", started));
         problems.addAll(loaded.problems());
-        problems.addAll(StartProblems.of(loaded, catalog, started, there));
+        problems.addAll(StartProblems.of(loaded, new UsabilityCheck(catalog, files, plugin -> false), started, there));
     }
 
     /** {@code meanings} gives null for a key that is not known, whose value may be a secret under a wrong name. */

@@ -1,23 +1,22 @@
 package org.rmqtt.config.check;
 
-import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
-import org.rmqtt.api.tls.KeyMaterial;
-import org.rmqtt.api.tls.TlsAlgorithms;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.Nearest;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Problem;
+import org.rmqtt.config.sync.UsabilityCheck;
 
 /** What a start would find wrong with values that are right in themselves: missing plug-ins, certificates, and what plug-ins find. */
 final class StartProblems {
@@ -26,13 +25,19 @@ final class StartProblems {
 
     private final PluginCatalog catalog;
 
-    private StartProblems(Loaded loaded, PluginCatalog catalog) {
-        this.catalog = catalog;
+    private final Loaded loaded;
+    private final UsabilityCheck usability;
+
+    private StartProblems(Loaded loaded, UsabilityCheck usability) {
+        this.loaded = loaded;
+        this.usability = usability;
+        catalog = usability.catalog();
         properties = loaded.properties();
     }
 
-    static List<Problem> of(Loaded loaded, PluginCatalog catalog, Set<String> started, Set<String> there) {
-        StartProblems problems = new StartProblems(loaded, catalog);
+    static List<Problem> of(Loaded loaded, UsabilityCheck usability, Set<String> started, Set<String> there) {
+        StartProblems problems = new StartProblems(loaded, usability);
+        PluginCatalog catalog = usability.catalog();
         for (String plugin : started) {
             if (!there.contains(plugin)) {
                 problems.error("plugins.default_startups: unknown plug-in " + plugin
@@ -45,8 +50,10 @@ final class StartProblems {
         }
         boolean hasListener = false;
         for (Configured listener : Configured.enabledListeners(loaded)) {
-            hasListener |= listener.isPlaintextListener() || problems.canStartTls(listener);
+            hasListener |=
+                    problems.isUsable(listener.listenerName(), Catalog.LISTENER_PID + "~" + listener.text("name"));
         }
+        problems.isUsable("the HTTP server", Catalog.HTTP_PID);
         if (!hasListener) {
             problems.warning(
                     "no listener would start, so no client could connect; each one is disabled or lacks a usable certificate");
@@ -62,24 +69,30 @@ final class StartProblems {
         found.add(new Problem(Problem.Severity.WARNING, text));
     }
 
-    private boolean canStartTls(Configured listener) {
-        String name = listener.listenerName();
-        try {
-            TlsAlgorithms.of(listener.texts("tls_versions"), listener.texts("ciphers"));
-            KeyMaterial.read(
-                            Path.of(listener.text("cert")),
-                            Path.of(listener.text("key")),
-                            listener.text("key_password"))
-                    .warnings(Instant.now())
-                    .forEach(text -> warning(name + ": " + text));
-            return true;
-        } catch (IllegalArgumentException e) {
-            warning(name + " cannot start: " + e.getMessage());
-            return false;
+    /** Adds what the resolver has not reported. An unusable security plug-in is an error, because it refuses all clients. */
+    private boolean isUsable(String name, String pid) {
+        List<Finding> findings = usability.findings(loaded, pid);
+        for (Finding finding : findings) {
+            if (loaded.problems().stream().anyMatch(problem -> problem.text().contains(finding.text()))) {
+                continue;
+            }
+            found.add(
+                    switch (finding.kind()) {
+                        case INVALID ->
+                            new Problem(
+                                    DefaultPlugins.SECURITY.contains(name)
+                                            ? Problem.Severity.ERROR
+                                            : Problem.Severity.WARNING,
+                                    name + " cannot start: " + finding.text());
+                        case FLAW -> new Problem(Problem.Severity.INFO, name + ": " + finding.text());
+                        default -> new Problem(Problem.Severity.WARNING, name + ": " + finding.text());
+                    });
         }
+        return findings.stream().noneMatch(finding -> finding.kind() == Finding.Kind.INVALID);
     }
 
     private void plugin(String plugin, Section section) {
+        isUsable(plugin, section.pid());
         Table settings = section.schema()
                 .read(properties.getOrDefault(section.pid(), Map.of()))
                 .settings();
@@ -105,10 +118,6 @@ final class StartProblems {
         catalog.main().forEach((name, section) -> properties
                 .getOrDefault(section.pid(), Map.of())
                 .forEach((key, value) -> node.put(name + "." + key, value)));
-        String host = node.get("http.org.apache.felix.http.host").toString();
-        node.put(
-                "http.laddr",
-                (host.contains(":") ? "[" + host + "]" : host) + ":" + node.get("http.org.osgi.service.http.port"));
         return node;
     }
 }

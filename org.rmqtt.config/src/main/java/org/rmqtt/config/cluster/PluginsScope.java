@@ -16,11 +16,11 @@ import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.DefaultPlugins;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.sync.NodeProperties;
 
 /** Which plug-ins run: a view of {@code plugins.default_startups} and {@code plugins.disabled_default_startups}. Thread-safe. */
 final class PluginsScope implements ConfigScope {
-    private static final String PID = "org.rmqtt.plugins";
     private static final String LISTED = "default_startups";
     private static final String DISABLED = "disabled_default_startups";
     private static final List<String> DEFAULTS = Stream.of(
@@ -47,7 +47,7 @@ final class PluginsScope implements ConfigScope {
 
     /** A list in the section {@code plugins}. */
     static List<String> list(NodeProperties node, String key) {
-        return node.properties().getOrDefault(PID, Map.of()).get(key) instanceof String[] names
+        return node.properties().getOrDefault(Catalog.PLUGINS_PID, Map.of()).get(key) instanceof String[] names
                 ? List.of(names)
                 : List.of();
     }
@@ -67,6 +67,15 @@ final class PluginsScope implements ConfigScope {
 
     @Override
     public void check(Map<String, String> changes) {
+        requireInstalled(changes);
+        changes.forEach((name, value) -> {
+            if (value != null) {
+                node.requireStartable(name);
+            }
+        });
+    }
+
+    private void requireInstalled(Map<String, String> changes) {
         changes.forEach((name, value) -> {
             if (value != null
                     && !DEFAULTS.contains(name)
@@ -111,13 +120,13 @@ final class PluginsScope implements ConfigScope {
             }
         });
         if (!lists.isEmpty()) {
-            node.change(PID, lists);
+            node.change(Catalog.PLUGINS_PID, lists);
             barrier.await();
         }
         for (String name : unchanged) {
             align(name, changes.get(name) != null);
         }
-        check(changes);
+        requireInstalled(changes);
     }
 
     /** The plug-in may have been started or stopped on this node alone. */

@@ -12,13 +12,19 @@ public final class Catalog {
     /** The factory PID of listeners. */
     public static final String LISTENER_PID = "org.rmqtt.transport.listener";
 
+    /** The PID of the section {@code plugins}. */
+    public static final String PLUGINS_PID = "org.rmqtt.plugins";
+
+    /** The PID of the HTTP server. */
+    public static final String HTTP_PID = "org.apache.felix.http";
+
     /** The kinds of listener that this broker has. */
     public static final List<String> LISTENER_KINDS = List.of("tcp", "tls", "ws", "wss", "quic");
 
     static final Map<String, Section> SECTIONS = Map.of(
             "http",
             section(
-                    "org.apache.felix.http",
+                    HTTP_PID,
                     Stream.of(new DeclaredKey("laddr", new ValueType.Address(), null, "")),
                     Stream.of("cert", "key", "key_password")
                             .map(name -> new DeclaredKey(name, new ValueType.Text(), null, ""))),
@@ -58,7 +64,8 @@ public final class Catalog {
     }
 
     private static Section section(String pid, Stream<DeclaredKey> keys, Stream<DeclaredKey> more) {
-        return new Section(pid, KeySchema.of(Stream.concat(keys, more).toList()));
+        KeySchema schema = KeySchema.of(Stream.concat(keys, more).toList());
+        return new Section(pid, schema, schema);
     }
 
     private static Stream<DeclaredKey> ignored(String why, String names) {

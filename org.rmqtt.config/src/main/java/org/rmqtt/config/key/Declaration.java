@@ -104,7 +104,8 @@ public final class Declaration {
                                 ? schema
                                 : KeySchema.of(schema.declared().stream()
                                         .filter(key -> !Catalog.isDerived(pid, key.name()))
-                                        .toList()));
+                                        .toList()),
+                        schema);
             } catch (ClassNotFoundException | RuntimeException | LinkageError | AnnotationFormatError e) {
                 throw unreadable(classes.jar, e);
             }

@@ -14,8 +14,10 @@ import org.rmqtt.api.config.MoreKeys;
  * The keys of one PID.
  *
  * @param pid the PID, or the factory PID
+ * @param schema the keys that a source can set
+ * @param component the same with the {@linkplain Catalog#isDerived derived} keys and all checks
  */
-public record Section(String pid, KeySchema schema) {
+public record Section(String pid, KeySchema schema, KeySchema component) {
     /** The key of a name, or of another name for it; null if there is none. */
     public DeclaredKey key(String name) {
         return schema.key(name);

@@ -4,8 +4,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
 
 /**
  * A configuration as it goes to Config Admin.
@@ -55,6 +60,26 @@ public record Loaded(
                 .map(rules ->
                         "the " + rules.key.name() + " of " + rules.plugin + ".toml were removed, and the built-in "
                                 + rules.key.name() + " " + rules.key.risk() + ". Set " + rules.key.name() + " = [...]");
+    }
+
+    /** The plug-ins that start with this configuration. */
+    public Set<String> started(PluginCatalog catalog) {
+        return started(values, catalog);
+    }
+
+    static Set<String> started(Map<String, Map<String, Value>> values, PluginCatalog catalog) {
+        Set<String> started = new TreeSet<>(DefaultPlugins.OF_THE_CORE);
+        started.addAll(DefaultPlugins.FIRST);
+        started.addAll(DefaultPlugins.LATER);
+        Map<String, Value> lists = values.get(Catalog.PLUGINS_PID);
+        started.addAll(names(lists.get("default_startups")));
+        started.removeAll(names(lists.get("disabled_default_startups")));
+        started.addAll(catalog.startedByDeployment());
+        return started;
+    }
+
+    private static List<String> names(Value list) {
+        return list == null ? List.of() : List.of((String[]) list.value());
     }
 
     /** The properties of each PID without their sources. */

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Finding;
@@ -34,8 +33,6 @@ public final class Loader {
 
     /** RMQTT's name for {@code http.laddr} in the file of a shipped plug-in. */
     private static final String HTTP_ADDRESS = "http_laddr";
-
-    private static final String HTTP_PID = "org.apache.felix.http";
 
     private final Sources sources;
     private final PluginCatalog catalog;
@@ -80,8 +77,8 @@ public final class Loader {
     private void defaults() {
         put("org.rmqtt.node", "id", 1, Source.DEFAULT);
         put("org.rmqtt.log", "to", "console", Source.DEFAULT);
-        put("org.rmqtt.plugins", "default_startups", new String[0], Source.DEFAULT);
-        put(HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
+        put(Catalog.PLUGINS_PID, "default_startups", new String[0], Source.DEFAULT);
+        put(Catalog.HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
         configure(DefaultPlugins.FIRST);
         configure(DefaultPlugins.SECURITY);
         configure(catalog.configured(List.of()));
@@ -284,9 +281,7 @@ public final class Loader {
         if (known == null || !known.schema().needsReading()) {
             return;
         }
-        boolean isStarted = Stream.of(
-                        listed(), DefaultPlugins.FIRST, DefaultPlugins.LATER, catalog.startedByDeployment())
-                .anyMatch(plugins -> plugins.contains(plugin));
+        boolean isStarted = Loaded.started(values, catalog).contains(plugin);
         for (Finding found : known.schema().read(properties(plugin)).findings()) {
             Where where = where(plugin, found.path());
             switch (found.kind()) {
@@ -305,7 +300,7 @@ public final class Loader {
 
     private List<String> listed() {
         return List.of((String[])
-                values.get("org.rmqtt.plugins").get("default_startups").value());
+                values.get(Catalog.PLUGINS_PID).get("default_startups").value());
     }
 
     private Map<String, Object> properties(String plugin) {
@@ -487,7 +482,7 @@ public final class Loader {
 
     /** There is one HTTP server for console, API and dashboard: RMQTT's key of the API is another name of its address. */
     private Value httpAddress() {
-        Value address = values.get(HTTP_PID).get("laddr");
+        Value address = values.get(Catalog.HTTP_PID).get("laddr");
         String plugin = keys.keySet().stream()
                 .filter(each -> catalog.shippedPlugins().contains(each)
                         && catalog.of(each).key(HTTP_ADDRESS) != null)
@@ -510,12 +505,16 @@ public final class Loader {
     /** The address of the HTTP server, as Felix wants it. */
     private void http() {
         Value address = httpAddress();
-        values.get(HTTP_PID).put("laddr", address);
+        values.get(Catalog.HTTP_PID).put("laddr", address);
         String text = address.value().toString();
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replaceAll("[\\[\\]]", "");
-        put(HTTP_PID, "org.apache.felix.http.host", host, address.source());
-        put(HTTP_PID, "org.osgi.service.http.port", Integer.valueOf(text.substring(colon + 1)), address.source());
-        put(HTTP_PID, "org.apache.felix.http.enable", true, Source.DEFAULT);
+        put(Catalog.HTTP_PID, "org.apache.felix.http.host", host, address.source());
+        put(
+                Catalog.HTTP_PID,
+                "org.osgi.service.http.port",
+                Integer.valueOf(text.substring(colon + 1)),
+                address.source());
+        put(Catalog.HTTP_PID, "org.apache.felix.http.enable", true, Source.DEFAULT);
     }
 }

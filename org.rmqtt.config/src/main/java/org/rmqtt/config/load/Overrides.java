@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.toml.Canonical;
 import org.rmqtt.config.toml.TomlLiteral;
 
@@ -20,7 +21,6 @@ import org.rmqtt.config.toml.TomlLiteral;
 public final class Overrides {
     public static final Overrides NONE = new Overrides(Map.of());
 
-    private static final String PLUGINS_PID = "org.rmqtt.plugins";
     private static final Set<String> PLUGIN_LISTS = Set.of("default_startups", "disabled_default_startups");
     private static final String BASE = "base";
     private static final String CHANGE = "change";
@@ -130,7 +130,7 @@ public final class Overrides {
     }
 
     private static boolean isPluginList(String pid, String key) {
-        return pid.equals(PLUGINS_PID) && PLUGIN_LISTS.contains(key);
+        return pid.equals(Catalog.PLUGINS_PID) && PLUGIN_LISTS.contains(key);
     }
 
     /** The properties with a key for each name in a list of plug-ins. */

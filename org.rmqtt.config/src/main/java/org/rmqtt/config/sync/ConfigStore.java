@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.WholeFile;
+import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.RuleLists;
 import org.rmqtt.config.load.Loaded;
@@ -34,6 +35,7 @@ public final class ConfigStore {
     /** These keys are read before the overrides can be found. */
     private static final Set<String> FILE_ONLY = Set.of("node.id", "plugins.dir");
 
+    private final UsabilityCheck usability;
     private final ConfigFiles files;
     private final PluginCatalog catalog;
     private final Predicate<Path> isWritable;
@@ -50,10 +52,10 @@ public final class ConfigStore {
      *
      * @param isWritable a further condition for writing to a file
      */
-    public ConfigStore(ConfigFiles files, Path dataDirectory, PluginCatalog catalog, Predicate<Path> isWritable)
-            throws IOException {
-        this.files = files;
-        this.catalog = catalog;
+    public ConfigStore(UsabilityCheck usability, Path dataDirectory, Predicate<Path> isWritable) throws IOException {
+        this.usability = usability;
+        files = usability.files();
+        catalog = usability.catalog();
         this.isWritable = isWritable;
         LegacyOverrides.migrate(files, dataDirectory, catalog);
         texts = files.texts();
@@ -100,19 +102,23 @@ public final class ConfigStore {
         }
     }
 
-    /** Throws the {@link IllegalArgumentException} with which {@link #change} would refuse the changes. */
+    /** Throws an {@link IllegalArgumentException} if the changes are invalid, or if this node could not use them. */
     public void check(String pid, Map<String, ?> changes) {
-        plan(pid, convert(pid, changes), true);
+        requireUsable(plan(pid, convert(pid, changes), true));
     }
 
     /**
-     * Persists changes of a PID, either all or none; a null value removes its key.
+     * Persists changes of a PID, either all or none; a null value removes its key. A plug-in is started even if it cannot use its
+     * settings: when the cluster has started a security plug-in, a node that lacks one of its files must refuse clients.
      *
-     * @throws IllegalArgumentException if the configuration would be invalid
+     * @throws IllegalArgumentException for the other reasons of {@link #check}
      */
     public void change(String pid, Map<String, ?> requested) throws IOException {
         Map<String, Object> changes = convert(pid, requested);
         Plan plan = plan(pid, changes, true);
+        if (!pid.equals(Catalog.PLUGINS_PID)) {
+            requireUsable(plan);
+        }
         Path file = plan.file;
         FileText before = file == null ? FileText.of("") : textOf(file, texts);
         try {
@@ -144,6 +150,12 @@ public final class ConfigStore {
                             ? files.overridesFile().path()
                             : file);
         }
+    }
+
+    private void requireUsable(Plan plan) {
+        usability.refusal(loaded, plan.loaded).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
     }
 
     private static FileText textOf(Path file, Map<Path, FileText> texts) {

@@ -16,6 +16,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
@@ -30,6 +31,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.broker.PluginView;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.NodeConfig;
 import org.rmqtt.api.operation.AlarmSource;
@@ -59,6 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class ConfigSync implements ConfigurationListener, Runnable, AlarmSource, NodeProperties, NodeConfig {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigSync.class);
     private static final long POLL_MILLIS = 250;
+    private static final int POLLS_PER_RETRY = 8;
     private static final String OVERRIDE_PREFIX = "rmqtt.override.";
     private static final String[] OVERRIDES = {
         "node.id", "plugins.default_startups", "node_grpc_addrs", "raft_peer_addrs", "leader_id", "bootstrap_majority"
@@ -66,6 +69,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     private final BundleContext context;
     private final ConfigFiles files;
+    private final UsabilityCheck usability;
     private final PluginCatalog catalog;
     private final Installer installer;
     private final Path data;
@@ -87,6 +91,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     // confined to the thread
     private String trouble = "";
 
+    /** The polls since an edit was rejected because this node could not use it, or -1. A missing file may still arrive. */
+    private long pollsSinceUnusable = -1;
+
     /** Loads the configuration and begins to watch. */
     @Activate
     public ConfigSync(BundleContext context, @Reference ConfigurationAdmin admin) {
@@ -96,6 +103,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         files = new ConfigFiles(
                 file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
         catalog = InstalledBundle.catalog(context);
+        usability = new UsabilityCheck(catalog, files, this::isRunning);
         installer = new Installer(admin, new Defaults(context));
         keystore = new HttpKeystore(data);
         httpPort = new HttpPortWatch(context);
@@ -149,7 +157,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     private void load() {
         try {
-            store = new ConfigStore(files, data, catalog, any -> true);
+            store = new ConfigStore(usability, data, any -> true);
             report(store.loaded(), List.of());
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("{}", e.getMessage());
@@ -212,6 +220,12 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
                 reload(watch.inForce(), "Configuration reloaded on request");
             } else if (catalog.refresh()) {
                 reload(watch.inForce(), "Configuration reloaded after a change in the plug-in directory");
+            } else if (pollsSinceUnusable >= 0
+                    && ++pollsSinceUnusable % POLLS_PER_RETRY == 0
+                    && usability
+                            .refusal(store.loaded(), store.resolve(watch.inForce()))
+                            .isEmpty()) {
+                reload(watch.inForce(), "Configuration reloaded: the files that it names are now usable");
             } else {
                 renewKeystore();
             }
@@ -246,20 +260,24 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     }
 
     private void reload(Map<Path, FileText> texts, String done) throws IOException {
+        pollsSinceUnusable = -1;
         try {
             Loaded fresh = store.resolve(texts);
             report(fresh, store.loaded().problems());
             Optional<String> refusal = fresh.refusal(store.loaded());
+            if (refusal.isEmpty()) {
+                refusal = usability.refusal(store.loaded(), fresh);
+                pollsSinceUnusable = refusal.isPresent() ? 0 : -1;
+            }
             if (!fresh.isUsable()) {
                 LOG.error("Configuration change rejected; the previous configuration stays active");
                 rejection = refusal.orElseThrow();
             } else if (refusal.isPresent()) {
                 reject(refusal.get());
             } else {
-                Map<String, Map<String, Object>> wanted = keystore.in(fresh.properties());
                 store.accept(texts, fresh);
                 rejection = "";
-                installer.install(wanted, null);
+                reconcile(null);
                 LOG.info(done);
             }
         } catch (IllegalArgumentException e) {
@@ -345,6 +363,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
 
     private void persistOrRestore(String pid, Map<String, Object> changes) throws IOException {
         try {
+            store.check(pid, changes);
             store.change(pid, changes);
         } catch (IOException | IllegalArgumentException e) {
             LOG.error("Change of {} rejected; restoring its previous values: {}", pid, e.getMessage());
@@ -374,6 +393,23 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     @Override
     public void configure(String plugin, Map<String, ?> changes) throws IOException {
         change(KeyCatalog.pid(plugin), changes);
+    }
+
+    @Override
+    public void requireStartable(String plugin) {
+        usability.refusalToStart(store.loaded(), plugin).ifPresent(reason -> {
+            throw new IllegalArgumentException(reason);
+        });
+    }
+
+    /** The registry is looked up each time, because it starts after the configuration is installed. */
+    private boolean isRunning(String plugin) {
+        return Stream.ofNullable(context.getServiceReference(PluginRegistry.class))
+                .map(context::getService)
+                .filter(Objects::nonNull)
+                .flatMap(registry -> registry.plugins().stream())
+                .filter(view -> view.name().equals(plugin))
+                .anyMatch(view -> view.state() == PluginView.State.ACTIVE || view.state() == PluginView.State.FAILED);
     }
 
     @Override

@@ -15,8 +15,12 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.rmqtt.api.config.OwnerFile;
 import org.rmqtt.api.tls.KeyMaterial;
+import org.rmqtt.config.key.Catalog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,7 +31,8 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpKeystore {
     private static final Logger LOG = LoggerFactory.getLogger(HttpKeystore.class);
-    static final String PID = "org.apache.felix.http";
+    static final String PID = Catalog.HTTP_PID;
+    private static final List<String> TLS_KEYS = List.of("cert", "key", "key_password");
     private static final String HTTPS = "org.apache.felix.https.";
     private static final int PASSWORD_BYTES = 24;
 
@@ -49,24 +54,15 @@ final class HttpKeystore {
      */
     Map<String, Map<String, Object>> in(Map<String, Map<String, Object>> all) throws IOException {
         Map<String, Object> http = new LinkedHashMap<>(all.get(PID));
-        Object cert = http.remove("cert");
-        Object key = http.remove("key");
-        Object keyPassword = http.remove("key_password");
-        if ((cert == null) != (key == null)) {
-            throw new IllegalArgumentException("http.cert and http.key must be set together: one is missing");
-        }
-        sources = new ArrayList<>();
-        if (cert != null) {
-            sources.add(Path.of(cert.toString()));
-            sources.add(Path.of(key.toString()));
-        }
+        sources = Stream.of(http.get("cert"), http.get("key"))
+                .filter(Objects::nonNull)
+                .map(name -> Path.of(name.toString()))
+                .toList();
         seen = times();
-        if (cert != null) {
-            try {
-                update(sources.get(0), sources.get(1), keyPassword == null ? "" : keyPassword.toString());
-            } catch (IllegalArgumentException e) {
-                throw new IllegalArgumentException("http.cert and http.key: " + e.getMessage(), e);
-            }
+        Optional<KeyMaterial> own = read(http);
+        http.keySet().removeAll(TLS_KEYS);
+        if (own.isPresent()) {
+            update(own.get());
             http.put("org.apache.felix.http.enable", false);
             http.put("org.osgi.service.http.port.secure", http.get("org.osgi.service.http.port"));
             http.put(HTTPS + "enable", true);
@@ -90,7 +86,7 @@ final class HttpKeystore {
         } catch (IllegalArgumentException e) {
             LOG.error("Failed to start the HTTP server: {}", e.getMessage());
             Map<String, Object> http = new LinkedHashMap<>(all.get(PID));
-            http.keySet().removeAll(List.of("cert", "key", "key_password"));
+            http.keySet().removeAll(TLS_KEYS);
             http.put("org.apache.felix.http.enable", false);
             http.put(HTTPS + "enable", false);
             return with(http, all);
@@ -121,8 +117,23 @@ final class HttpKeystore {
         return times;
     }
 
-    private void update(Path cert, Path key, String keyPassword) throws IOException {
-        KeyMaterial own = KeyMaterial.read(cert, key, keyPassword);
+    /** The certificate and the key that the server's properties name. An {@link IllegalArgumentException} says why they are unusable. */
+    static Optional<KeyMaterial> read(Map<String, Object> http) {
+        if (http.containsKey("cert") != http.containsKey("key")) {
+            throw new IllegalArgumentException("http.cert and http.key must be set together: one is missing");
+        }
+        try {
+            return Optional.ofNullable(http.get("cert"))
+                    .map(cert -> KeyMaterial.read(
+                            Path.of(cert.toString()),
+                            Path.of(http.get("key").toString()),
+                            http.getOrDefault("key_password", "").toString()));
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("http.cert and http.key: " + e.getMessage(), e);
+        }
+    }
+
+    private void update(KeyMaterial own) throws IOException {
         if (!own.equals(written)) {
             byte[] random = new byte[PASSWORD_BYTES];
             new SecureRandom().nextBytes(random);
@@ -130,7 +141,7 @@ final class HttpKeystore {
             write(own, fresh.toCharArray());
             password = fresh;
             written = own;
-            own.warnings(Instant.now()).forEach(warning -> LOG.warn("http.cert = {}: {}", cert, warning));
+            own.warnings(Instant.now()).forEach(warning -> LOG.warn("http.cert = {}: {}", sources.get(0), warning));
         }
     }
 

@@ -14,7 +14,6 @@ import org.rmqtt.config.key.Catalog;
 
 /** The reconciler: makes Config Admin match the resolved configuration. Confined to the thread of {@link ConfigSync}. */
 final class Installer {
-    private static final String PLUGINS = "org.rmqtt.plugins";
 
     private final ConfigurationAdmin admin;
     private final Defaults defaults;
@@ -39,7 +38,7 @@ final class Installer {
         }
         // plug-ins start after they have their settings
         for (String pid : wanted.keySet().stream()
-                .sorted(Comparator.comparing(PLUGINS::equals))
+                .sorted(Comparator.comparing(Catalog.PLUGINS_PID::equals))
                 .toList()) {
             Map<String, Object> properties = wanted.get(pid);
             if (pid.equals(edited) ? !holds(pid, properties) : !equal(properties, before.get(pid))) {
@@ -108,7 +107,7 @@ final class Installer {
         return installed;
     }
 
-    private static boolean equal(Map<String, Object> a, Map<String, Object> b) {
+    static boolean equal(Map<String, Object> a, Map<String, Object> b) {
         return b != null
                 && a.keySet().equals(b.keySet())
                 && a.entrySet().stream().allMatch(entry -> equal(entry.getValue(), b.get(entry.getKey())));

@@ -15,8 +15,11 @@ public interface NodeProperties {
     /** Persists changes, then hands them to Config Admin, as {@link ConfigStore#change} does. Blocks. */
     void change(String pid, Map<String, ?> changes) throws IOException;
 
-    /** Throws the {@link IllegalArgumentException} with which {@link #change} would refuse the changes. Blocks. */
+    /** Checks changes, as {@link ConfigStore#check} does. Blocks. */
     void check(String pid, Map<String, ?> changes) throws IOException;
+
+    /** As {@link org.rmqtt.api.config.NodeConfig#requireStartable}. */
+    void requireStartable(String plugin);
 
     /** Blocks until the changes that Config Admin has reported so far are persisted and in {@link #properties}. */
     void flush() throws IOException;

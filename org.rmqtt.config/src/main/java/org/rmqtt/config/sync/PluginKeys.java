@@ -37,7 +37,10 @@ public final class PluginKeys implements KeyCatalog {
     @Override
     public void check(String plugin, Map<String, ?> properties) {
         Section section = of(plugin);
-        if (section != null && section.schema().needsReading()) {
+        // the settings of a plug-in that does not run can be removed
+        if (section != null
+                && section.schema().needsReading()
+                && properties.keySet().stream().anyMatch(key -> section.key(key) != null)) {
             section.schema().read(properties).usable();
         }
     }

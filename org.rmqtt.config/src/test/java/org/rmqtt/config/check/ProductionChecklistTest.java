@@ -22,6 +22,8 @@ import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
+import org.rmqtt.config.sync.ConfigFiles;
+import org.rmqtt.config.sync.UsabilityCheck;
 import org.rmqtt.config.toml.TomlFile;
 
 class ProductionChecklistTest {
@@ -184,7 +186,8 @@ class ProductionChecklistTest {
             """)
     void warnsIfNoListenerWouldStart(String main, boolean warns) {
         files.put(MAIN, main);
-        assertThat(StartProblems.of(load(), CATALOG, Set.of(), Set.of()))
+        ConfigFiles none = new ConfigFiles(null, Path.of("data"), Map.of(), Map.of(), warning -> {});
+        assertThat(StartProblems.of(load(), new UsabilityCheck(CATALOG, none, plugin -> false), Set.of(), Set.of()))
                 .filteredOn(problem -> problem.severity() == Problem.Severity.WARNING
                         && problem.text().startsWith("no listener would start"))
                 .hasSize(warns ? 1 : 0);

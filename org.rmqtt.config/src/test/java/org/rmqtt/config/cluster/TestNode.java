@@ -19,6 +19,7 @@ import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.ConfigStore;
 import org.rmqtt.config.sync.NodeProperties;
+import org.rmqtt.config.sync.UsabilityCheck;
 
 /** The configuration of one cluster node, on real files but without the framework. */
 final class TestNode implements NodeProperties {
@@ -84,7 +85,7 @@ final class TestNode implements NodeProperties {
 
     void start() throws IOException {
         files = new ConfigFiles(main, data, Map.copyOf(environment), Map.of(), warning -> {});
-        store = new ConfigStore(files, data, CATALOG, file -> isWritable);
+        store = new ConfigStore(new UsabilityCheck(CATALOG, files, name -> false), data, file -> isWritable);
         assertThat(store.loaded().isUsable())
                 .as("%s", store.loaded().problems())
                 .isTrue();
@@ -126,6 +127,9 @@ final class TestNode implements NodeProperties {
     public void check(String pid, Map<String, ?> changes) {
         store.check(pid, changes);
     }
+
+    @Override
+    public void requireStartable(String name) {}
 
     @Override
     public void flush() {}

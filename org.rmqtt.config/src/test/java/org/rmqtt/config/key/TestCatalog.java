@@ -5,12 +5,19 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Function;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.MoreKeys;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.tls.FileChecks;
 
 /** A bundle that declares a few keys in place of the core, which is built after this module. */
 public final class TestCatalog {
@@ -47,6 +54,43 @@ public final class TestCatalog {
         String[] disabled__default__startups() default {};
     }
 
+    static final class ListenerCheck implements SettingsCheck {
+        @Override
+        public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+            return new FileChecks(settings, files)
+                    .identity("cert", "key", "key_password")
+                    .findings();
+        }
+    }
+
+    /** Needs the file {@code keys}, and reads a file for each server. */
+    @MoreKeys(
+            checks = GuardCheck.class,
+            keys = {@MoreKeys.Key(name = "servers.#.name"), @MoreKeys.Key(name = "servers.#.ca")})
+    @interface Guard {
+        String keys() default "";
+
+        int priority() default 0;
+    }
+
+    static final class GuardCheck implements SettingsCheck {
+        @Override
+        public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+            if (settings.text("keys").isEmpty()) {
+                throw new IllegalArgumentException("keys is missing");
+            }
+            List<Finding> found = new ArrayList<>();
+            if (!Files.exists(files.apply(settings.text("keys")))) {
+                found.add(Finding.invalid("keys", settings.text("keys") + " does not exist"));
+            }
+            for (Table server : settings.tables("servers")) {
+                found.addAll(new FileChecks(server, files).authorities("ca").findings());
+            }
+            return found;
+        }
+    }
+
+    @MoreKeys(checks = ListenerCheck.class)
     @interface Listener {
         @Takes(Takes.Form.ADDRESS)
         String addr() default "";
@@ -108,6 +152,7 @@ public final class TestCatalog {
                                 "rmqtt-mqtt=" + Mqtt.class.getName() + ";section=mqtt",
                                 "rmqtt-plugins=" + Plugins.class.getName() + ";section=plugins",
                                 "rmqtt-transport-listener=" + Listener.class.getName() + ";section=listener",
+                                "rmqtt-guard=" + Guard.class.getName(),
                                 "rmqtt-retainer=" + Retainer.class.getName()));
         try {
             Path directory = Files.createTempDirectory("bundles");

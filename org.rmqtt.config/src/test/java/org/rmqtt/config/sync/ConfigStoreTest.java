@@ -43,11 +43,8 @@ class ConfigStoreTest {
 
     private ConfigStore start() throws IOException {
         Path data = directory.resolve("data");
-        return new ConfigStore(
-                new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of()),
-                data,
-                catalog,
-                file -> isWritable);
+        ConfigFiles files = new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of());
+        return new ConfigStore(new UsabilityCheck(catalog, files, plugin -> false), data, file -> isWritable);
     }
 
     private Map<String, Object> restarted(String pid) throws IOException {

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.access.Logins.EXPIRED;
 import static org.rmqtt.itest.access.Logins.NOBODY_SUBSCRIBES;
 import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
-import static org.rmqtt.itest.access.Logins.UNAVAILABLE;
 import static org.rmqtt.itest.access.Logins.code;
 import static org.rmqtt.itest.access.Logins.connect;
 import static org.rmqtt.test.support.Await.until;
@@ -43,15 +42,30 @@ class AuthJwtIT {
         broker = BrokerPool.broker()
                 .key("log.trace_clients", "['probe']")
                 .key("log.level", "'debug'")
-                .plugin(PLUGIN, "")
+                .plugin(PLUGIN, "hmac_secret = 'first'")
                 .plugin("rmqtt-http-api", "")
                 .plugin(
                         "rmqtt-acl",
                         "rules = [['allow', {user = 'ada', password = 'a.b.c'}], ['allow', {user = 'admin'}], ['deny', 'all', 'pubsub', ['closed']], ['allow', 'all']]")
                 .borrow();
-        assertThat(code(broker, null, null)).as("without a key").isEqualTo(UNAVAILABLE);
-        assertThat(new Api(broker).get("/health/check").text())
-                .contains("rmqtt-auth-jwt refuses clients", "no verification key is configured");
+    }
+
+    @Test
+    void aChangeThatLeavesNoKeyIsRefusedAndAnEditAppliesWhenItsFileArrives() throws Exception {
+        broker.secure(PLUGIN, "hmac_secret = '" + "s".repeat(32) + "'");
+        Api api = new Api(broker);
+        for (String change : List.of("{\"hmac_secret\": null}", "{\"jwks\": \"late.json\"}")) {
+            assertThat(api.call("PUT", "/plugins/1/" + PLUGIN + "/config", change)
+                            .status())
+                    .as(change)
+                    .isEqualTo(400);
+        }
+
+        int mark = broker.mark();
+        broker.plugin(PLUGIN, "jwks = 'late.json'\n");
+        broker.awaitLine(mark, line -> line.contains("change rejected") && line.contains("late.json: file not found"));
+        Files.writeString(broker.config().resolveSibling("late.json"), server.ask("jwks", ""));
+        broker.awaitLine(mark, line -> line.contains("Applied the settings of " + PLUGIN));
     }
 
     @AfterAll

@@ -190,10 +190,13 @@ class FailClosedIT {
     }
 
     @Test
-    void aSecurityPluginWithoutItsJarRefusesClientsUntilItIsUnloaded() throws Exception {
+    void aSecurityPluginWithoutItsJarOrItsKeyRefusesClientsUntilItIsUnloaded() throws Exception {
         Path data = Files.createDirectory(directory.resolve("data"));
         Files.writeString(data.resolve("security-plugins"), "UNLISTED vendor-guard\n");
-        try (BrokerProcess broker = guarded().plugin("rmqtt-auth-sql", "").start()) {
+        try (BrokerProcess broker = guarded()
+                .plugin("rmqtt-auth-sql", "")
+                .plugin("rmqtt-auth-jwt", "")
+                .start()) {
             assertThat(code(broker, null, null)).isEqualTo(UNAVAILABLE);
             assertThat(broker.output())
                     .contains("rmqtt-auth-sql is in plugins.default_startups, but its bundle is missing");
@@ -206,7 +209,14 @@ class FailClosedIT {
             assertThat(api.get("/health/ready").status()).isEqualTo(503);
 
             api.call("PUT", "/plugins/all/vendor-guard/unload", null);
+            api.await("/health/check", answer -> answer.text().contains("no verification key is configured"));
+            assertThat(code(broker, null, null)).isEqualTo(UNAVAILABLE);
+
+            api.call("PUT", "/plugins/1/rmqtt-auth-jwt/unload", null);
             until("clients are accepted", () -> code(broker, null, null) == 0);
+            assertThat(api.call("PUT", "/plugins/all/rmqtt-auth-jwt/load", null).text())
+                    .contains("rmqtt-auth-jwt cannot start: no verification key");
+            assertThat(code(broker, null, null)).isZero();
             awaitAlarm(api, "vendor-guard is stopped: its restrictions are not enforced", true);
         }
     }

@@ -747,7 +747,7 @@ class TenantsIT {
             node.plugin(PLUGIN, "attribute = 'tenant'\n[[tenants]]\nname = 'a/b'");
             node.awaitLine(line -> line.contains(PLUGIN + ".toml:3: tenants.0.name = a/b: a tenant's name must"));
             node.plugin(PLUGIN, "max_sessions = 100");
-            node.awaitLine(line -> line.contains("previous settings remain in effect: no source of tenants"));
+            node.awaitLine(line -> line.contains("stays active: rmqtt-tenants: no source of tenants"));
             own.disconnect();
             sender.retain("x", 1, "persisted");
             neighbour.expectNothing();

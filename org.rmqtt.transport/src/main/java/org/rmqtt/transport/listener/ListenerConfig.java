@@ -17,6 +17,7 @@ import org.rmqtt.api.config.Takes;
                 "A listener for MQTT over tcp, tls, ws, wss or quic. Changing addr, kind, enable or a socket option"
                         + " rebinds the socket; other changes apply to new connections. Existing TCP connections stay open.")
 @MoreKeys(
+        checks = ListenerCheck.class,
         withoutEffect = {
             @MoreKeys.NoEffect(
                     names = {"retain_available", "shared_subscription"},

@@ -65,7 +65,7 @@ final class SessionTickets {
     }
 
     /** Without blanks and line ends around it, which editors change. */
-    private static byte[] read(Path file) {
+    static byte[] read(Path file) {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
             bytes = in.readNBytes(MOST_BYTES + 1);

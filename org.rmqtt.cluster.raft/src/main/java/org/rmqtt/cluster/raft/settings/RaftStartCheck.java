@@ -1,14 +1,16 @@
 package org.rmqtt.cluster.raft.settings;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.rmqtt.api.cluster.PeerSettings;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.tls.SecretTls;
 
-/** Tells {@code rmqttd check} whether the node can open both cluster ports. */
+/** Checks whether the node can open both cluster ports. */
 final class RaftStartCheck implements SettingsCheck {
     @Override
     public List<Finding> checkStart(Table settings, Map<String, Object> node) {
@@ -23,5 +25,10 @@ final class RaftStartCheck implements SettingsCheck {
                 && settings.text("tls.certificate").isEmpty()
                 && !settings.flag("insecure");
         return hasSecretTls ? List.of() : List.of(Finding.invalid("discovery.seeds", DiscoverySettings.NEEDS_SECRET));
+    }
+
+    @Override
+    public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
+        return PeerSettings.checkFiles(settings);
     }
 }

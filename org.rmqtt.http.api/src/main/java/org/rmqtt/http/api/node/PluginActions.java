@@ -101,6 +101,11 @@ public final class PluginActions {
                 // files are read when they change; what Config Admin has is what acts
                 return new JsonPrimitive("ok");
             case "plugin.load":
+                try {
+                    config.requireStartable(name);
+                } catch (IllegalArgumentException e) {
+                    throw ApiException.bad(e.getMessage());
+                }
                 registry.start(name);
                 return new JsonPrimitive("ok");
             case "plugin.unload":

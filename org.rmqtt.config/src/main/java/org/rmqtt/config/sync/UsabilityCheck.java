@@ -1,0 +1,101 @@
+package org.rmqtt.config.sync;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.rmqtt.api.config.ConfigFile;
+import org.rmqtt.api.config.Finding;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.config.SettingsCheck;
+import org.rmqtt.config.key.Catalog;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.Section;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.Paths;
+
+/**
+ * Finds what keeps a listener, a plug-in or the HTTP server from using a valid configuration on this node. Unlike the resolver, it
+ * reads the files that the settings name. Thread-safe; calls block.
+ *
+ * @param isRunning whether a plug-in has been started, by the configuration or without it
+ */
+public record UsabilityCheck(PluginCatalog catalog, ConfigFiles files, Predicate<String> isRunning) {
+    /** The findings for one PID. */
+    public List<Finding> findings(Loaded loaded, String pid) {
+        Map<String, Object> properties = loaded.properties().getOrDefault(pid, Map.of());
+        Section section = Paths.of(pid, "", catalog).map(Paths.Place::section).orElse(null);
+        List<Finding> found = new ArrayList<>();
+        try {
+            if (pid.equals(Catalog.HTTP_PID)) {
+                HttpKeystore.read(properties);
+            } else if (section != null && !(pid.contains("~") && properties.isEmpty())) {
+                KeySchema.Reading reading = section.component().read(properties);
+                reading.usable();
+                String main = Objects.toString(files.main(), null);
+                for (SettingsCheck check : section.component().checks()) {
+                    found.addAll(check.checkUsable(reading.settings(), name -> ConfigFile.beside(main, name)));
+                }
+            }
+        } catch (IllegalArgumentException e) {
+            found.add(Finding.invalid("", String.valueOf(e.getMessage())));
+        } catch (RuntimeException | LinkageError e) {
+            found.add(Finding.invalid("", "its settings check failed: " + e));
+        }
+        return found;
+    }
+
+    /** Why a stopped plug-in must not be started. */
+    Optional<String> refusalToStart(Loaded loaded, String plugin) {
+        return findings(loaded, KeyCatalog.pid(plugin)).stream()
+                .filter(finding -> finding.kind() == Finding.Kind.INVALID && !isRunning.test(plugin))
+                .findFirst()
+                .map(finding -> plugin + " cannot start: " + finding.text());
+    }
+
+    /** Why a configuration must not replace another one. A problem that the other one has too is no reason. */
+    Optional<String> refusal(Loaded before, Loaded after) {
+        Set<String> started = before.started(catalog);
+        Set<String> starting = after.started(catalog);
+        Map<String, Map<String, Object>> old = before.properties();
+        Map<String, Map<String, Object>> next = after.properties();
+        Set<String> changed = new TreeSet<>(old.keySet());
+        changed.addAll(next.keySet());
+        changed.removeIf(pid -> Installer.equal(old.getOrDefault(pid, Map.of()), next.getOrDefault(pid, Map.of())));
+        for (String pid : changed) {
+            String plugin = Paths.of(pid, "", catalog).map(Paths.Place::plugin).orElse(null);
+            Optional<String> problem = newProblem(before, after, pid)
+                    .filter(any -> plugin == null
+                            || (started.contains(plugin) ? starting.contains(plugin) : isRunning.test(plugin)));
+            if (problem.isPresent()) {
+                String listener = pid.contains("~") ? "listener." + pid.substring(pid.indexOf('~') + 1) + ": " : "";
+                return Optional.of((plugin == null ? listener : plugin + ": ") + problem.get());
+            }
+        }
+        return starting.stream()
+                .filter(plugin -> !started.contains(plugin))
+                .flatMap(plugin -> refusalToStart(after, plugin).stream())
+                .findFirst();
+    }
+
+    private Optional<String> newProblem(Loaded before, Loaded after, String pid) {
+        List<String> known = findings(before, pid).stream()
+                .map(finding -> withoutIndexes(finding.text()))
+                .toList();
+        return findings(after, pid).stream()
+                .filter(finding -> finding.kind() != Finding.Kind.WARNING)
+                .map(Finding::text)
+                .filter(text -> !known.contains(withoutIndexes(text)))
+                .findFirst();
+    }
+
+    /** A table keeps its problem when it moves. */
+    private static String withoutIndexes(String text) {
+        return text.replaceAll("\\.\\d+\\.", ".");
+    }
+}
