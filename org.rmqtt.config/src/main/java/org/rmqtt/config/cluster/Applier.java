@@ -1,5 +1,7 @@
 package org.rmqtt.config.cluster;
 
+import java.util.List;
+import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -78,10 +80,10 @@ final class Applier {
         Map<String, String> local = scope.values();
         initial.computeIfAbsent(scope.name(), name -> new HashMap<>(local));
         Map<String, Entry> due = new TreeMap<>();
-        entries.forEach((key, entry) -> {
+        latest(scope, entries, here).forEach((key, entry) -> {
             String path = scope.name() + "/" + key;
             Receipt receipt = receipts().get(path);
-            if (receipt == null || !receipt.version.equals(stamp(entry))) {
+            if (!hasReceipt(path, entry)) {
                 due.put(key, entry);
             } else if (receipt.original != receipt.applied) {
                 long digest = Canonical.digest(local.get(here.apply(key)));
@@ -110,6 +112,31 @@ final class Applier {
         return !due.isEmpty();
     }
 
+    /**
+     * The latest entries for each key on this node. A key in a table has one entry for its index and one for its companion, and more
+     * after the table has moved. They share the receipt of the latest one that was applied.
+     */
+    private Map<String, Entry> latest(ConfigScope scope, Map<String, Entry> entries, UnaryOperator<String> here) {
+        Map<String, Entry> latest = new HashMap<>();
+        for (List<String> keys : entries.keySet().stream().collect(Collectors.groupingBy(here)).values()) {
+            long version = keys.stream().mapToLong(key -> entries.get(key).version()).max().orElseThrow();
+            Optional<Receipt> applied = keys.stream()
+                    .filter(key -> hasReceipt(scope.name() + "/" + key, entries.get(key)))
+                    .max(Comparator.comparingLong(key -> entries.get(key).version()))
+                    .map(key -> receipts().get(scope.name() + "/" + key));
+            keys.stream().filter(key -> entries.get(key).version() == version).forEach(key -> {
+                latest.put(key, entries.get(key));
+                applied.ifPresent(receipt -> remember(scope.name() + "/" + key, receipt));
+            });
+        }
+        return latest;
+    }
+
+    private boolean hasReceipt(String path, Entry entry) {
+        Receipt receipt = receipts().get(path);
+        return receipt != null && receipt.version.equals(stamp(entry));
+    }
+
     /** The same for the whole cluster configuration. */
     boolean applyAll(ConfigScope scope, long version, Map<String, Entry> entries, LocalKeys localKeys) {
         String prefix = scope.name() + "/";
@@ -117,9 +144,11 @@ final class Applier {
         shared.keySet().removeIf(path -> !path.startsWith(prefix));
         Map<String, Entry> own = new HashMap<>();
         Map<String, String> here = new HashMap<>();
-        new TableNames(shared, scope.values()).locate().forEach((path, located) -> {
-            if (!localKeys.contains(path)) {
-                own.put(path.substring(prefix.length()), entries.get(path));
+        Set<String> applied = receipts().values().stream().map(Receipt::version).collect(Collectors.toSet());
+        TableNames tables = new TableNames(shared, scope.values());
+        tables.locate(entry -> applied.contains(stamp(entry))).forEach((path, located) -> {
+            if (!localKeys.contains(located)) {
+                own.put(path.substring(prefix.length()), tables.entry(path));
                 here.put(path.substring(prefix.length()), located.substring(prefix.length()));
             }
         });
@@ -129,10 +158,7 @@ final class Applier {
     private boolean attempt(
             ConfigScope scope, Map<String, Entry> due, Map<String, String> local, UnaryOperator<String> here) {
         Map<String, String> changes = new TreeMap<>();
-        due.entrySet().stream()
-                .sorted(Comparator.comparingLong(each -> each.getValue().version()))
-                .forEach(each ->
-                        changes.put(here.apply(each.getKey()), each.getValue().value()));
+        due.forEach((key, entry) -> changes.put(here.apply(key), entry.value()));
         try {
             scope.apply(changes);
         } catch (IOException | RuntimeException e) {
@@ -160,7 +186,7 @@ final class Applier {
                 "Applied the cluster configuration of {}: version {}, {} keys",
                 scope.name(),
                 due.values().stream().mapToLong(Entry::version).max().orElseThrow(),
-                due.size());
+                changes.size());
         return true;
     }
 
@@ -169,8 +195,7 @@ final class Applier {
     }
 
     private void remember(String path, Receipt receipt) {
-        receipts.put(path, receipt);
-        isUnsaved = true;
+        isUnsaved |= !receipt.equals(receipts.put(path, receipt));
     }
 
     private Map<String, Receipt> receipts() {

@@ -64,7 +64,8 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
     }
 
     private CompletionStage<Long> append(String author, List<Change> changes) {
-        return log.append(author, tables().withCompanions(changes));
+        boolean hasTables = changes.stream().anyMatch(change -> TableNames.table(change.key()).isPresent());
+        return log.append(author, hasTables ? tables().withCompanions(changes) : changes);
     }
 
     CompletionStage<Long> rollBack(String author, long version) {
@@ -73,23 +74,28 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                 .findAny()
                 .orElseThrow(() -> new IllegalArgumentException("version " + version + " is not in the history"));
         TableNames tables = tables();
-        Map<String, String> located = tables.locate();
+        Map<String, String> located = tables.locate(any -> true);
         Map<String, Entry> latest = tables.latest(located);
+        Map<String, String> logKeys = new HashMap<>();
+        revision.changes().stream()
+                .filter(change -> Companion.isCompanion(change.key()))
+                .forEach(change -> logKeys.put(Companion.decode(change.key(), change.after()).key(), change.key()));
         Map<String, String> restored = new HashMap<>();
         for (Change change : revision.changes()) {
-            if (TableNames.isCompanion(change.key())) {
+            if (Companion.isCompanion(change.key())) {
                 continue;
             } else if (!running(change.key()).isReversible()) {
                 throw new IllegalArgumentException(change.key() + " cannot be rolled back");
             }
-            String here = located.getOrDefault(change.key(), change.key());
-            for (Entry now : Arrays.asList(tables.entries().get(change.key()), latest.get(here))) {
+            String logKey = logKeys.getOrDefault(change.key(), change.key());
+            String here = located.getOrDefault(logKey, change.key());
+            for (Entry now : Arrays.asList(tables.entry(logKey), latest.get(here))) {
                 if (now != null && !Objects.equals(now.value(), change.after())) {
                     throw new IllegalArgumentException("version " + now.version() + " has changed " + change.key()
                             + " again; roll that back first");
                 }
             }
-            if (!tables.canRestore(change.key(), located, revision)) {
+            if (!tables.canRestore(logKey, located, revision)) {
                 throw new IllegalArgumentException("the table of " + change.key() + " has been deleted or replaced");
             }
             restored.put(here, change.before());
@@ -100,7 +106,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
     /** Commits what has changed in some scopes since their values were taken, unless it has come from the cluster. */
     CompletionStage<Long> share(String author, Map<ConfigScope, Map<String, String>> earlier) {
         TableNames tables = tables();
-        Map<String, Entry> entries = tables.latest(tables.locate());
+        Map<String, Entry> entries = tables.latest(tables.locate(any -> true));
         List<Change> changes = new ArrayList<>();
         earlier.forEach((scope, before) -> {
             Map<String, String> after = scope.values();
@@ -140,7 +146,7 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
                             each.timeMillis(),
                             each.author(),
                             each.changes().stream()
-                                    .filter(change -> !TableNames.isCompanion(change.key()))
+                                    .filter(change -> !Companion.isCompanion(change.key()))
                                     .map(change -> new Change(
                                             change.key(),
                                             shown(change.key(), change.before()),

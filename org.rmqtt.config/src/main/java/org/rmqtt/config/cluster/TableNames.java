@@ -1,5 +1,6 @@
 package org.rmqtt.config.cluster;
 
+import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -19,35 +20,55 @@ import org.rmqtt.config.toml.Canonical;
 
 /**
  * Addresses the tables in the cluster configuration by name. Its keys have an index, as in {@code bridges.0.password}, but a node's
- * file may have another bridge there. So each such key is committed with a companion that lists the table's names, the newest first.
- *
- * @param entries the cluster configuration
- * @param local this node's plug-in settings
+ * file may have another bridge there. So each such key is committed with a {@link Companion}.
  */
-record TableNames(Map<String, Entry> entries, Map<String, String> local) {
-    /** Keys that end in {@code path} are node-local, so earlier releases ignore a companion. */
-    private static final String SUFFIX = ".table_path";
-
+final class TableNames {
     /** Ends the names of a table that the cluster has added. A node that lacks such a table appends it. */
     private static final String ADDED = "+";
 
     private static final String SCOPE = ClusterConfig.SETTINGS + "/";
 
-    /** A table whose name the cluster has set. */
-    private record Named(String list, List<String> names, long version, int index) {
+    private final Map<String, String> local;
+
+    /** By key in the log. The entry of a companion has the value of its key. */
+    private final Map<String, Entry> entries;
+
+    /** By the companion's key in the log, and by the key with the index until a later version changes that. */
+    private final Map<String, Companion> companions = new HashMap<>();
+
+    /** A table whose name the cluster has set or removed. */
+    private record Named(String list, List<String> names, Entry entry, int index) {
+        long version() {
+            return entry.version();
+        }
+
         boolean wasNamed(String inList, String name) {
             return list.equals(inList) && names.contains(name);
         }
     }
 
-    static boolean isCompanion(String key) {
-        return key.startsWith(SCOPE) && key.endsWith(SUFFIX);
+    /** Takes the cluster configuration, and this node's plug-in settings. */
+    TableNames(Map<String, Entry> log, Map<String, String> local) {
+        this.local = local;
+        entries = new HashMap<>(log);
+        log.forEach((logKey, entry) -> {
+            if (Companion.isCompanion(logKey)) {
+                Companion companion = Companion.decode(logKey, entry.value());
+                entries.put(logKey, new Entry(companion.value(), entry.version(), entry.timeMillis()));
+                companions.put(logKey, companion);
+                if (log.getOrDefault(companion.key(), entry).version() == entry.version()) {
+                    companions.put(companion.key(), companion);
+                }
+            }
+        });
     }
 
-    private static Optional<TablePath> table(String key) {
-        return key.startsWith(SCOPE) && !isCompanion(key)
-                ? TablePath.of(key.substring(SCOPE.length()))
-                : Optional.empty();
+    Entry entry(String logKey) {
+        return entries.get(logKey);
+    }
+
+    static Optional<TablePath> table(String key) {
+        return key.startsWith(SCOPE) ? TablePath.of(key.substring(SCOPE.length())) : Optional.empty();
     }
 
     /** The changes, whose keys have this node's indexes, with their companions. */
@@ -64,7 +85,7 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
                         key -> namesAfter(
                                 path, byKey.getOrDefault(SCOPE + key, new Change(key, local.get(key), null))));
                 if (!names.isEmpty()) {
-                    all.add(new Change(change.key() + SUFFIX, null, Canonical.of(names)));
+                    all.add(new Companion(change.key(), change.after(), names).encode());
                 }
             });
         }
@@ -89,50 +110,30 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
     /** The latest name that the cluster has given each table, with the index at which it did so; the oldest first. */
     private List<Named> named() {
         List<Named> all = new ArrayList<>();
-        entries.forEach((key, entry) -> {
-            if (key.endsWith("." + TablePath.NAME)
-                    && entry.value() != null
-                    && !names(key, entry).isEmpty()) {
-                table(key)
-                        .filter(path -> path.rest().equals(TablePath.NAME))
-                        .ifPresent(path ->
-                                all.add(new Named(path.list(), names(key, entry), entry.version(), path.index())));
-            }
-        });
+        companions.values().stream().distinct().forEach(companion -> table(companion.key())
+                .filter(path -> path.rest().equals(TablePath.NAME))
+                .ifPresent(path -> all.add(
+                        new Named(path.list(), companion.names(), entries.get(companion.logKey()), path.index()))));
         return all.stream()
-                .filter(table -> all.stream()
-                        .noneMatch(later ->
-                                later.version > table.version && later.wasNamed(table.list, table.names.get(0))))
+                .filter(table -> table.entry.value() != null
+                        && all.stream()
+                                .noneMatch(later -> later.version() > table.version()
+                                        && later.wasNamed(table.list, table.names.get(0))))
                 .sorted(Comparator.comparingLong(Named::version).thenComparingInt(Named::index))
                 .toList();
     }
 
-    /** Empty for a table without a name, and for a change by an earlier release. */
-    private List<String> names(String key, Entry entry) {
-        Entry companion = entries.get(key + SUFFIX);
-        return companion != null && companion.version() == entry.version() ? parse(companion.value()) : List.of();
-    }
-
-    private static List<String> parse(String names) {
-        return ((List<?>) Canonical.parse(names)).stream().map(String::valueOf).toList();
-    }
-
     /** False for a key of a named table that no longer exists, unless the revision removed it and its index is free. */
-    boolean canRestore(String key, Map<String, String> located, Revision revision) {
-        Entry entry = entries.get(key);
-        List<String> names = entry == null ? List.of() : names(key, entry);
-        Optional<String> name = revision.changes().stream()
-                .filter(change -> change.key().equals(key + SUFFIX))
-                .map(change -> parse(change.after()).get(0))
-                .findAny();
-        if (name.isEmpty() || !names.contains(name.get())) {
-            // a later version may have used the same index for another table
-            return name.isEmpty() && names.isEmpty();
-        } else if (isOccupied(located.getOrDefault(key, ""))) {
+    boolean canRestore(String logKey, Map<String, String> located, Revision revision) {
+        Companion companion = companions.get(logKey);
+        if (!Companion.isCompanion(logKey)) {
+            // a later version may have used the same index for a named table
+            return companion == null;
+        } else if (isOccupied(located.getOrDefault(logKey, ""))) {
             return true;
         }
-        String nameKey = SCOPE + table(key).orElseThrow().sibling(TablePath.NAME);
-        return !isOccupied(key)
+        String nameKey = SCOPE + table(companion.key()).orElseThrow().sibling(TablePath.NAME);
+        return !isOccupied(companion.key())
                 && revision.changes().stream()
                         .anyMatch(change -> change.key().equals(nameKey) && change.after() == null);
     }
@@ -154,8 +155,12 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
         return latest;
     }
 
-    /** The key on this node for each key of the cluster. A key is left out if this node does not have its table. */
-    Map<String, String> locate() {
+    /**
+     * The key on this node for each key in the log. A key is left out if this node does not have its table.
+     *
+     * @param isApplied whether this node has applied an entry; an added table that it has deleted since must not take an index
+     */
+    Map<String, String> locate(Predicate<Entry> isApplied) {
         Map<String, Map<String, Integer>> indexes = new HashMap<>();
         Map<String, Integer> sizes = new HashMap<>();
         local.forEach((key, value) -> TablePath.of(key).ifPresent(path -> {
@@ -176,19 +181,20 @@ record TableNames(Map<String, Entry> entries, Map<String, String> local) {
         }
         named.stream()
                 .filter(table -> !here.containsKey(table) && table.names.contains(ADDED))
-                .sorted(Comparator.comparingInt(Named::index))
+                .sorted(Comparator.comparing((Named table) -> isApplied.test(table.entry)).thenComparingInt(Named::index))
                 .forEach(table -> here.put(table, sizes.merge(table.list, 1, Integer::sum) - 1));
         Map<String, String> located = new HashMap<>();
         entries.forEach((key, entry) -> {
-            List<String> names = names(key, entry);
-            if (names.isEmpty()) {
+            Companion companion = companions.get(key);
+            if (companion == null) {
                 located.put(key, key);
                 return;
             }
-            TablePath path = table(key).orElseThrow();
+            List<String> names = companion.names();
+            TablePath path = table(companion.key()).orElseThrow();
             named.stream()
                     .filter(table -> table.wasNamed(path.list(), names.get(0))
-                            && (table.version >= entry.version()
+                            && (table.version() >= entry.version()
                                     || table.names.get(0).equals(names.get(0))))
                     .findFirst()
                     .map(here::get)

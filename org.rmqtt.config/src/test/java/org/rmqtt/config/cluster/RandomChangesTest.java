@@ -60,6 +60,13 @@ class RandomChangesTest {
         private final List<Commit> commits = new ArrayList<>();
         private final Map<String, Map<String, Object>> expected = new TreeMap<>();
         private final Set<String> running = new TreeSet<>(Set.of("plugin-0"));
+
+        /** The latest committed value of each key, by table. */
+        private final Map<String, Map<String, Object>> committed = new TreeMap<>();
+
+        /** The cluster cannot follow these tables. */
+        private final Set<String> renamedLocally = new TreeSet<>();
+
         private int counter;
 
         Sequence(Path directory, Random random) throws IOException {
@@ -203,6 +210,7 @@ class RandomChangesTest {
                 if (kind == 1) {
                     table.put("name", fresh("renamed"));
                     model.put("name", table.get("name"));
+                    renamedLocally.add(server(table));
                 } else if (kind == 2) {
                     tables.remove(table);
                     expected.remove(server(table));
@@ -255,12 +263,16 @@ class RandomChangesTest {
             if (random.nextBoolean()) {
                 trace.add("change on this node: " + here);
                 node.change(TestNode.PID, here);
+                if (changes.containsKey("name")) {
+                    renamedLocally.add(server);
+                }
             } else {
                 long version = node.revisions
                         .commit("test", shared)
                         .toCompletableFuture()
                         .join();
                 trace.add("commit " + version + ": " + here);
+                committed.computeIfAbsent(server, any -> new HashMap<>()).putAll(changes);
                 commits.add(new Commit(version, server, before, isCreation));
                 if (!isCreation && random.nextInt(4) == 0) {
                     node.catchUp();
@@ -292,6 +304,7 @@ class RandomChangesTest {
                 return false;
             }
             commit.before.forEach((key, value) -> expected.get(commit.server).compute(key, (same, old) -> value));
+            committed.get(commit.server).putAll(commit.before);
             return true;
         }
 
@@ -335,7 +348,7 @@ class RandomChangesTest {
                     .hasMessageContaining("did you mean rmqtt-auth-file");
         }
 
-        /** A new node applies the whole log, and no value may reach another table. */
+        /** A new node applies the whole log, and each value must reach its table and no other. */
         private void joinWithTablesInAnotherOrder() throws IOException {
             TestNode joiner = new TestNode(directory.resolve("joiner"), log);
             Files.copy(node.main, joiner.main);
@@ -345,6 +358,11 @@ class RandomChangesTest {
                     .filter(table -> table.containsKey("password") && table.containsKey("server"))
                     .forEach(table ->
                             assertThat(table.get("password").toString()).startsWith(server(table) + "-"));
+            for (Map<String, Object> table : TablePath.tables(joiner.properties().getOrDefault(TestNode.PID, Map.of()), "bridges").values()) {
+                if (table.containsKey("server") && !renamedLocally.contains(server(table))) {
+                    committed.getOrDefault(server(table), Map.of()).forEach((key, value) -> assertThat(table.get(key)).as("%s of %s", key, table).isEqualTo(value));
+                }
+            }
         }
     }
 }
