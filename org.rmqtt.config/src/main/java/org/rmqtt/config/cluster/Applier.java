@@ -1,13 +1,13 @@
 package org.rmqtt.config.cluster;
 
-import java.util.List;
-import java.util.Optional;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -118,8 +118,12 @@ final class Applier {
      */
     private Map<String, Entry> latest(ConfigScope scope, Map<String, Entry> entries, UnaryOperator<String> here) {
         Map<String, Entry> latest = new HashMap<>();
-        for (List<String> keys : entries.keySet().stream().collect(Collectors.groupingBy(here)).values()) {
-            long version = keys.stream().mapToLong(key -> entries.get(key).version()).max().orElseThrow();
+        for (List<String> keys :
+                entries.keySet().stream().collect(Collectors.groupingBy(here)).values()) {
+            long version = keys.stream()
+                    .mapToLong(key -> entries.get(key).version())
+                    .max()
+                    .orElseThrow();
             Optional<Receipt> applied = keys.stream()
                     .filter(key -> hasReceipt(scope.name() + "/" + key, entries.get(key)))
                     .max(Comparator.comparingLong(key -> entries.get(key).version()))

@@ -28,8 +28,8 @@ record Companion(String key, @Nullable String value, List<String> names) {
     }
 
     static Companion decode(String logKey, String logValue) {
-        List<String> items =
-                ((List<?>) Canonical.parse(logValue)).stream().map(String::valueOf).toList();
+        List<String> items = ((List<?>) Canonical.parse(logValue))
+                .stream().map(String::valueOf).toList();
         return new Companion(
                 logKey.substring(PREFIX.length(), logKey.lastIndexOf('/')),
                 items.get(0).isEmpty() ? null : items.get(0),

@@ -64,7 +64,8 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
     }
 
     private CompletionStage<Long> append(String author, List<Change> changes) {
-        boolean hasTables = changes.stream().anyMatch(change -> TableNames.table(change.key()).isPresent());
+        boolean hasTables = changes.stream()
+                .anyMatch(change -> TableNames.table(change.key()).isPresent());
         return log.append(author, hasTables ? tables().withCompanions(changes) : changes);
     }
 
@@ -79,7 +80,8 @@ record Revisions(SettingsLog log, Supplier<List<ConfigScope>> scopes, Supplier<L
         Map<String, String> logKeys = new HashMap<>();
         revision.changes().stream()
                 .filter(change -> Companion.isCompanion(change.key()))
-                .forEach(change -> logKeys.put(Companion.decode(change.key(), change.after()).key(), change.key()));
+                .forEach(change -> logKeys.put(
+                        Companion.decode(change.key(), change.after()).key(), change.key()));
         Map<String, String> restored = new HashMap<>();
         for (Change change : revision.changes()) {
             if (Companion.isCompanion(change.key())) {

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.config.toml.Canonical;
 
@@ -49,10 +50,8 @@ final class SettingsScope implements ConfigScope {
     }
 
     private boolean isOfPlugin(String pid) {
-        return node.catalog().pluginOf(pid).isPresent()
-                && !pid.contains("~")
-                && node.catalog().main().values().stream()
-                        .noneMatch(section -> section.pid().equals(pid));
+        return !pid.contains("~")
+                && Paths.of(pid, "", node.catalog()).map(Paths.Place::plugin).isPresent();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package org.rmqtt.config.cluster;
 
-import java.util.function.Predicate;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -10,13 +9,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
 import org.rmqtt.api.config.SettingsLog.Revision;
 import org.rmqtt.config.load.TablePath;
-import org.rmqtt.config.toml.Canonical;
 
 /**
  * Addresses the tables in the cluster configuration by name. Its keys have an index, as in {@code bridges.0.password}, but a node's
@@ -181,7 +180,8 @@ final class TableNames {
         }
         named.stream()
                 .filter(table -> !here.containsKey(table) && table.names.contains(ADDED))
-                .sorted(Comparator.comparing((Named table) -> isApplied.test(table.entry)).thenComparingInt(Named::index))
+                .sorted(Comparator.comparing((Named table) -> isApplied.test(table.entry))
+                        .thenComparingInt(Named::index))
                 .forEach(table -> here.put(table, sizes.merge(table.list, 1, Integer::sum) - 1));
         Map<String, String> located = new HashMap<>();
         entries.forEach((key, entry) -> {

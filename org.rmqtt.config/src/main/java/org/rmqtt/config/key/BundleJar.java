@@ -18,7 +18,9 @@ interface BundleJar {
     String name();
 
     /** The bytes of an entry, or null if there is none. */
-    byte[] read(String entry) throws IOException;
+    default byte[] read(String entry) throws IOException {
+        return scan(entry);
+    }
 
     /** Opens the jar from its beginning. */
     InputStream open() throws IOException;
@@ -71,11 +73,6 @@ interface BundleJar {
             byte[] content = outer.read(name);
             return new ByteArrayInputStream(content == null ? new byte[0] : content);
         }
-
-        @Override
-        public byte[] read(String entry) throws IOException {
-            return scan(entry);
-        }
     }
 
     /** One that is inside the executable jar, and so can only be read from its beginning. */
@@ -92,11 +89,6 @@ interface BundleJar {
                 throw new IOException("resource not found: " + resource);
             }
             return in;
-        }
-
-        @Override
-        public byte[] read(String entry) throws IOException {
-            return scan(entry);
         }
     }
 }

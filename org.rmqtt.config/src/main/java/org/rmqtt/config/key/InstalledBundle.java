@@ -7,9 +7,6 @@ import java.io.InputStream;
 import java.net.URL;
 import java.util.Collections;
 import java.util.Objects;
-import java.util.jar.Attributes;
-import java.util.jar.JarFile;
-import java.util.jar.Manifest;
 import java.util.stream.Stream;
 import java.util.zip.Deflater;
 import java.util.zip.ZipEntry;
@@ -41,7 +38,7 @@ public final class InstalledBundle implements BundleJar {
     }
 
     @Override
-    public byte @Nullable [] read(String entry) throws IOException {
+    public byte @Nullable [] scan(String entry) throws IOException {
         URL found = bundle.getEntry(entry);
         if (found == null) {
             return null;
@@ -72,13 +69,5 @@ public final class InstalledBundle implements BundleJar {
                 jar.write(Objects.requireNonNull(read(path)));
             }
         }
-    }
-
-    @Override
-    public Attributes headers() throws IOException {
-        byte[] manifest = read(JarFile.MANIFEST_NAME);
-        return manifest == null
-                ? new Attributes()
-                : new Manifest(new ByteArrayInputStream(manifest)).getMainAttributes();
     }
 }

@@ -3,6 +3,7 @@ package org.rmqtt.config.key;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class PluginCatalog {
     /** The sections of {@code rmqtt.toml} that shipped bundles declare; filled with {@link #shipped}. */
     private final Map<String, Declaration> sections = new TreeMap<>();
 
+    /** Null until it is first needed. */
+    private Map<String, Section> main;
+
     PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
         jars = bundles.filter(jar -> jar.name().startsWith(OURS)
                         && !jar.name().startsWith(LIBRARIES)
@@ -76,11 +80,14 @@ public final class PluginCatalog {
 
     /** The sections of {@code rmqtt.toml} by the first part of their keys, without the listeners. */
     public synchronized Map<String, Section> main() {
-        shipped();
-        Map<String, Section> all = new TreeMap<>(Catalog.SECTIONS);
-        sections.forEach((name, declaration) -> all.put(name, declaration.section()));
-        all.remove(LISTENER);
-        return all;
+        if (main == null) {
+            shipped();
+            Map<String, Section> all = new TreeMap<>(Catalog.SECTIONS);
+            sections.forEach((name, declaration) -> all.put(name, declaration.section()));
+            all.remove(LISTENER);
+            main = Collections.unmodifiableMap(all);
+        }
+        return main;
     }
 
     /** The keys of a listener. */

@@ -82,6 +82,11 @@ public record Loaded(
         return list == null ? List.of() : List.of((String[]) list.value());
     }
 
+    /** The overriding values of a PID; null removes a property. */
+    public Map<String, Object> overridden(String pid) {
+        return overrides.values(properties(configured)).getOrDefault(pid, Map.of());
+    }
+
     /** The properties of each PID without their sources. */
     public Map<String, Map<String, Object>> properties() {
         return properties(values);

@@ -45,8 +45,6 @@ public final class Loader {
     /** Those with an address, a wrong one too. */
     private final Set<String> addressed = new HashSet<>();
 
-    /** Where each listener sets {@code max_mqueue_len} last. */
-    private final Map<String, Where> queueLengths = new LinkedHashMap<>();
     /** Where the keys of each plug-in stand. */
     private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
@@ -171,8 +169,6 @@ public final class Loader {
                 take(pid, key, path, raw, source, where);
                 if (key.name().equals("addr")) {
                     addressed.add(name);
-                } else if (key.name().equals("max_mqueue_len")) {
-                    queueLengths.put(name, where);
                 }
             }
         }
@@ -229,8 +225,7 @@ public final class Loader {
         Where where = places.apply(path);
         keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
         Section known = catalog.of(plugin);
-        for (MoreKeys.RuleList list :
-                known == null ? List.<MoreKeys.RuleList>of() : known.schema().ruleLists()) {
+        for (MoreKeys.RuleList list : ruleLists(plugin)) {
             if ((path + ".").startsWith(list.name() + ".")) {
                 rules(plugin, list, path, raw, source, places);
                 return;
@@ -254,20 +249,21 @@ public final class Loader {
         }
     }
 
+    private List<MoreKeys.RuleList> ruleLists(String plugin) {
+        Section known = catalog.of(plugin);
+        return known == null ? List.of() : known.schema().ruleLists();
+    }
+
     /** Sets the rule lists that no source has set to their built-in rules. */
     private List<Loaded.BuiltInRules> builtInRules() {
         Set<String> plugins = new LinkedHashSet<>(DefaultPlugins.FIRST);
-        plugins.addAll(listed());
-        plugins.addAll(catalog.startedByDeployment());
+        plugins.addAll(Loaded.started(values, catalog));
         plugins.addAll(sources.plugins().keySet());
         List<Loaded.BuiltInRules> applied = new ArrayList<>();
         for (String plugin : plugins) {
-            Section known = catalog.of(plugin);
-            for (MoreKeys.RuleList list : known == null
-                    ? List.<MoreKeys.RuleList>of()
-                    : known.schema().ruleLists()) {
+            for (MoreKeys.RuleList list : ruleLists(plugin)) {
                 if (list.builtIn().length > 0 && !properties(plugin).containsKey(list.name())) {
-                    put(known.pid(), list.name(), list.builtIn(), Source.DEFAULT);
+                    put(KeyCatalog.pid(plugin), list.name(), list.builtIn(), Source.DEFAULT);
                     applied.add(new Loaded.BuiltInRules(plugin, list));
                 }
             }
@@ -452,7 +448,7 @@ public final class Loader {
         if (queueLength != null && queueLength.value().equals(0)) {
             findings.add(
                     Severity.WARNING,
-                    queueLengths.get(name),
+                    findings.at(queueLength.location()),
                     "listener." + name
                             + ".max_mqueue_len = 0 does not mean unlimited: nothing is queued, so acknowledged messages for offline or slow clients are dropped");
         }

@@ -18,13 +18,4 @@ public record Sources(
         Map<String, List<TomlFile>> plugins,
         Map<String, String> environment,
         Map<String, String> commandLine,
-        Overrides overrides) {
-    /** Without run-time changes. */
-    public Sources(
-            List<TomlFile> main,
-            Map<String, List<TomlFile>> plugins,
-            Map<String, String> environment,
-            Map<String, String> commandLine) {
-        this(main, plugins, environment, commandLine, Overrides.NONE);
-    }
-}
+        Overrides overrides) {}

@@ -59,13 +59,8 @@ public final class ConfigFiles {
      * The files of a node.
      *
      * @param main the file, or null for the built-in default
-     * @param dataDir the data folder
+     * @param warnings gets a message for each file that is not read
      */
-    ConfigFiles(Path main, Path dataDir, Map<String, String> environment, Map<String, String> commandLine) {
-        this(main, dataDir, environment, commandLine, LOG::warn);
-    }
-
-    /** The same with somebody else than the log to hear of files that are not read. */
     public ConfigFiles(
             Path main,
             Path dataDir,

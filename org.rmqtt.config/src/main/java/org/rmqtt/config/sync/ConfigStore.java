@@ -139,7 +139,7 @@ public final class ConfigStore {
         }
         texts = plan.texts;
         loaded = plan.loaded;
-        Map<String, Object> overridden = overridesOf(pid);
+        Map<String, Object> overridden = loaded.overridden(pid);
         for (Map.Entry<String, Object> change : changes.entrySet()) {
             String path = place(pid, change.getKey()).path();
             LOG.info(
@@ -171,10 +171,6 @@ public final class ConfigStore {
     private Paths.Place place(String pid, String property) {
         return Paths.of(pid, property, catalog)
                 .orElseThrow(() -> new IllegalArgumentException(pid + " has no configuration file"));
-    }
-
-    private Map<String, Object> overridesOf(String pid) {
-        return loaded.overrides().values(Loaded.properties(loaded.configured())).getOrDefault(pid, Map.of());
     }
 
     private Map<String, Object> convert(String pid, Map<String, ?> changes) {
@@ -226,7 +222,7 @@ public final class ConfigStore {
             return null;
         }
         FileText before = textOf(target, texts);
-        Map<String, Object> overridden = overridesOf(pid);
+        Map<String, Object> overridden = loaded.overridden(pid);
         try {
             if (!ConfigFiles.readIfThere(target).equals(before)) {
                 // the tables of an edit that is not in force may have other indexes

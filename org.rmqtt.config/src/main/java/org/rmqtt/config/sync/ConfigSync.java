@@ -101,7 +101,11 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
         String file = context.getProperty("rmqtt.config.file");
         data = Path.of(context.getProperty("rmqtt.data.dir")).toAbsolutePath();
         files = new ConfigFiles(
-                file == null ? null : Path.of(file).toAbsolutePath(), data, System.getenv(), commandLine(context));
+                file == null ? null : Path.of(file).toAbsolutePath(),
+                data,
+                System.getenv(),
+                commandLine(context),
+                LOG::warn);
         catalog = InstalledBundle.catalog(context);
         usability = new UsabilityCheck(catalog, files, this::isRunning);
         installer = new Installer(admin, new Defaults(context));
@@ -229,9 +233,9 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             } else {
                 renewKeystore();
             }
-            if (httpPort.isRetryDue(store.loaded().properties().get(HttpKeystore.PID))) {
+            if (httpPort.isRetryDue(installer.snapshot().get(Catalog.HTTP_PID))) {
                 LOG.info("The HTTP port has become free; starting the HTTP server");
-                installer.touch(HttpKeystore.PID);
+                installer.touch(Catalog.HTTP_PID);
             }
             trouble = "";
             saidTrouble = "";
@@ -380,7 +384,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             wanted = keystore.in(wanted);
         } catch (IllegalArgumentException e) {
             // a certificate file that is unusable at the moment must not block other changes
-            wanted.put(HttpKeystore.PID, installer.snapshot().get(HttpKeystore.PID));
+            wanted.put(Catalog.HTTP_PID, installer.snapshot().get(Catalog.HTTP_PID));
         }
         installer.install(wanted, edited);
     }

@@ -1,5 +1,6 @@
 package org.rmqtt.config.sync;
 
+import java.util.List;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -47,14 +48,8 @@ final class Defaults {
     }
 
     private static boolean knows(MetaTypeInformation information, String id) {
-        for (String[] ids : new String[][] {information.getPids(), information.getFactoryPids()}) {
-            for (String each : ids) {
-                if (each.equals(id)) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return List.of(information.getPids()).contains(id)
+                || List.of(information.getFactoryPids()).contains(id);
     }
 
     private static Object of(ObjectClassDefinition definition, String property) {

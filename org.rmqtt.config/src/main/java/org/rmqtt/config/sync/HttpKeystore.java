@@ -31,7 +31,6 @@ import org.slf4j.LoggerFactory;
  */
 final class HttpKeystore {
     private static final Logger LOG = LoggerFactory.getLogger(HttpKeystore.class);
-    static final String PID = Catalog.HTTP_PID;
     private static final List<String> TLS_KEYS = List.of("cert", "key", "key_password");
     private static final String HTTPS = "org.apache.felix.https.";
     private static final int PASSWORD_BYTES = 24;
@@ -53,7 +52,7 @@ final class HttpKeystore {
      * @throws IllegalArgumentException if one of the files is not what it should be; the message names it
      */
     Map<String, Map<String, Object>> in(Map<String, Map<String, Object>> all) throws IOException {
-        Map<String, Object> http = new LinkedHashMap<>(all.get(PID));
+        Map<String, Object> http = new LinkedHashMap<>(all.get(Catalog.HTTP_PID));
         sources = Stream.of(http.get("cert"), http.get("key"))
                 .filter(Objects::nonNull)
                 .map(name -> Path.of(name.toString()))
@@ -85,7 +84,7 @@ final class HttpKeystore {
             return in(all);
         } catch (IllegalArgumentException e) {
             LOG.error("Failed to start the HTTP server: {}", e.getMessage());
-            Map<String, Object> http = new LinkedHashMap<>(all.get(PID));
+            Map<String, Object> http = new LinkedHashMap<>(all.get(Catalog.HTTP_PID));
             http.keySet().removeAll(TLS_KEYS);
             http.put("org.apache.felix.http.enable", false);
             http.put(HTTPS + "enable", false);
@@ -96,7 +95,7 @@ final class HttpKeystore {
     private static Map<String, Map<String, Object>> with(
             Map<String, Object> http, Map<String, Map<String, Object>> all) {
         Map<String, Map<String, Object>> changed = new LinkedHashMap<>(all);
-        changed.put(PID, http);
+        changed.put(Catalog.HTTP_PID, http);
         return changed;
     }
 

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
+import org.rmqtt.config.key.Catalog;
 
 /**
  * Notices when the HTTP server could not start because its port was in use, and the port has become free. Jetty tries only once for each
@@ -33,7 +34,7 @@ final class HttpPortWatch {
         try {
             return context.getAllServiceReferences(null, "(osgi.http.endpoint=*)") == null
                     && Stream.of(context.getBundles()).anyMatch(bundle -> String.valueOf(bundle.getSymbolicName())
-                            .startsWith(HttpKeystore.PID + ".jetty"));
+                            .startsWith(Catalog.HTTP_PID + ".jetty"));
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }
@@ -44,7 +45,7 @@ final class HttpPortWatch {
         try (Socket probe = new Socket()) {
             probe.setReuseAddress(true);
             probe.bind(new InetSocketAddress(
-                    String.valueOf(http.get(HttpKeystore.PID + ".host")),
+                    String.valueOf(http.get(Catalog.HTTP_PID + ".host")),
                     Integer.parseInt(String.valueOf(http.get("org.osgi.service.http.port")))));
             return false;
         } catch (IOException | NumberFormatException e) {

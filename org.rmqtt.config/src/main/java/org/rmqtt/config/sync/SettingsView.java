@@ -29,7 +29,6 @@ final class SettingsView {
         Set<String> pids = new TreeSet<>(loaded.values().keySet());
         catalog.main().values().forEach(section -> pids.add(section.pid()));
         pids.remove("");
-        Map<String, Map<String, Object>> overrides = loaded.overrides().values(Loaded.properties(loaded.configured()));
         List<NodeConfig.Setting> settings = new ArrayList<>();
         for (String pid : pids) {
             Map<String, Value> values = loaded.values().getOrDefault(pid, Map.of());
@@ -40,7 +39,7 @@ final class SettingsView {
                     .filter(DeclaredKey::acts)
                     .forEach(key -> properties.add(key.name())));
             properties.removeIf(property -> Catalog.isDerived(pid, property) || property.startsWith("org."));
-            Map<String, Object> changed = overrides.getOrDefault(pid, Map.of());
+            Map<String, Object> changed = loaded.overridden(pid);
             for (String property : properties) {
                 boolean isRemoved = changed.containsKey(property) && changed.get(property) == null;
                 Value top =

@@ -20,6 +20,7 @@ import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.TestCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.sync.ConfigFiles;
@@ -92,7 +93,7 @@ class ProductionChecklistTest {
     private Loaded load() {
         Map<String, List<TomlFile>> parsed = new HashMap<>();
         files.forEach((name, text) -> parsed.put(name, List.of(TomlFile.parse(name, text))));
-        return Loader.load(new Sources(parsed.remove(MAIN), parsed, Map.of(), Map.of()), CATALOG);
+        return Loader.load(new Sources(parsed.remove(MAIN), parsed, Map.of(), Map.of(), Overrides.NONE), CATALOG);
     }
 
     private List<ChecklistItem> items() {

@@ -358,9 +358,13 @@ class RandomChangesTest {
                     .filter(table -> table.containsKey("password") && table.containsKey("server"))
                     .forEach(table ->
                             assertThat(table.get("password").toString()).startsWith(server(table) + "-"));
-            for (Map<String, Object> table : TablePath.tables(joiner.properties().getOrDefault(TestNode.PID, Map.of()), "bridges").values()) {
+            for (Map<String, Object> table : TablePath.tables(
+                            joiner.properties().getOrDefault(TestNode.PID, Map.of()), "bridges")
+                    .values()) {
                 if (table.containsKey("server") && !renamedLocally.contains(server(table))) {
-                    committed.getOrDefault(server(table), Map.of()).forEach((key, value) -> assertThat(table.get(key)).as("%s of %s", key, table).isEqualTo(value));
+                    committed.getOrDefault(server(table), Map.of()).forEach((key, value) -> assertThat(table.get(key))
+                            .as("%s of %s", key, table)
+                            .isEqualTo(value));
                 }
             }
         }

@@ -25,6 +25,7 @@ import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.toml.TomlFile;
@@ -114,14 +115,16 @@ class PluginCatalogTest {
         TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
         Map<String, List<TomlFile>> files =
                 Map.of("acme-fence", List.of(TomlFile.parse("f", String.join("\n", lines))));
-        return Loader.load(new Sources(List.of(main), files, Map.of(), Map.of()), TestCatalog.with(folder.toString()));
+        return Loader.load(
+                new Sources(List.of(main), files, Map.of(), Map.of(), Overrides.NONE),
+                TestCatalog.with(folder.toString()));
     }
 
     private Loaded load(Map<String, String> environment, String... lines) throws IOException {
         TomlFile main = TomlFile.parse("rmqtt.toml", "listener.tcp.a.addr = '127.0.0.1:1'");
         TomlFile mine = TomlFile.parse("rmqtt-mine.toml", String.join("\n", lines));
         return Loader.load(
-                new Sources(List.of(main), Map.of("rmqtt-mine", List.of(mine)), environment, Map.of()),
+                new Sources(List.of(main), Map.of("rmqtt-mine", List.of(mine)), environment, Map.of(), Overrides.NONE),
                 bundle("rmqtt-other=MineConfig, rmqtt-mine=MineConfig"));
     }
 

@@ -20,7 +20,8 @@ class LoaderTest {
 
     private Loaded load(String... lines) {
         TomlFile main = TomlFile.parse("rmqtt.toml", String.join("\n", lines));
-        return Loader.load(new Sources(List.of(main), plugins, environment, Map.of()), TestCatalog.with(null));
+        return Loader.load(
+                new Sources(List.of(main), plugins, environment, Map.of(), Overrides.NONE), TestCatalog.with(null));
     }
 
     private static List<String> texts(Loaded loaded) {

@@ -18,7 +18,8 @@ class SecureListenerTest {
                 "rmqtt.toml",
                 "listener.tls.a.addr = \"127.0.0.1:1\"\nlistener.tls.a.cert = \"" + cert + "\"\nlistener.tls.a.key = \""
                         + key + "\"\n");
-        Loaded loaded = Loader.load(new Sources(List.of(file), Map.of(), Map.of(), Map.of()), TestCatalog.with(null));
+        Loaded loaded = Loader.load(
+                new Sources(List.of(file), Map.of(), Map.of(), Map.of(), Overrides.NONE), TestCatalog.with(null));
 
         assertThat(loaded.isUsable()).isTrue();
         assertThat(loaded.properties().containsKey("org.rmqtt.transport.listener~tls.a"))

@@ -25,7 +25,7 @@ class ConfigFilesTest {
         main = Files.writeString(folder.resolve("rmqtt.toml"), "plugins.dir = \"mine\"\n");
         plugins = Files.createDirectory(folder.resolve("mine"));
         Files.writeString(plugins.resolve("rmqtt-retainer.toml"), "max_retained_messages = 1\n");
-        files = new ConfigFiles(main, folder.resolve("data"), Map.of(), Map.of());
+        files = new ConfigFiles(main, folder.resolve("data"), Map.of(), Map.of(), warning -> {});
     }
 
     @Test

@@ -43,7 +43,8 @@ class ConfigStoreTest {
 
     private ConfigStore start() throws IOException {
         Path data = directory.resolve("data");
-        ConfigFiles files = new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of());
+        ConfigFiles files =
+                new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of(), warning -> {});
         return new ConfigStore(new UsabilityCheck(catalog, files, plugin -> false), data, file -> isWritable);
     }
 

@@ -35,7 +35,7 @@ class UsabilityCheckTest {
         write(main, guard);
         Files.writeString(directory.resolve("present"), "");
         Path data = directory.resolve("data");
-        ConfigFiles files = new ConfigFiles(directory.resolve("rmqtt.toml"), data, Map.of(), Map.of());
+        ConfigFiles files = new ConfigFiles(directory.resolve("rmqtt.toml"), data, Map.of(), Map.of(), warning -> {});
         check = new UsabilityCheck(TestCatalog.with(null), files, plugin -> isStartedByHand);
         return new ConfigStore(check, data, file -> true);
     }
