@@ -23,7 +23,7 @@ final class UserOverrides {
 
     /** The users of the password file with the changes. Forgets the changes that an edit has replaced. */
     Map<String, PasswordFile.User> over(Map<String, PasswordFile.User> configured) throws IOException {
-        Map<String, String> stored = file.read();
+        Map<String, String> stored = read();
         Map<String, PasswordFile.User> users = new HashMap<>(configured);
         boolean isEdited =
                 stored.entrySet().removeIf(each -> !each.getValue().startsWith(base(configured, each.getKey())));
@@ -44,7 +44,7 @@ final class UserOverrides {
 
     /** Sets hashes, or removes users for null. A change that the password file already has needs no override. */
     void put(Map<String, String> hashes, Map<String, PasswordFile.User> configured) throws IOException {
-        Map<String, String> stored = file.read();
+        Map<String, String> stored = read();
         Map<String, String> next = new HashMap<>(stored);
         hashes.forEach((name, hash) -> {
             PasswordFile.User user = configured.get(name);
@@ -57,6 +57,13 @@ final class UserOverrides {
         if (!next.equals(stored)) {
             file.write(next);
         }
+    }
+
+    /** An editor may add or remove trailing spaces, and the entry of a deleted user ends with one. */
+    private Map<String, String> read() throws IOException {
+        Map<String, String> stored = file.read();
+        stored.replaceAll((name, change) -> change.strip() + (change.strip().contains(" ") ? "" : " "));
+        return stored;
     }
 
     boolean isEmpty() throws IOException {

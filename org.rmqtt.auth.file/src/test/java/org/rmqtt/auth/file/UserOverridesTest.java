@@ -3,6 +3,7 @@ package org.rmqtt.auth.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Map;
@@ -34,6 +35,16 @@ class UserOverridesTest {
         assertThat(overrides().over(Map.of("ada", FIRST, "bob", FIRST))).containsOnlyKeys("bob");
         assertThat(overrides().over(Map.of("ada", SECOND))).isEqualTo(Map.of("ada", SECOND));
         assertThat(overrides().over(Map.of("ada", FIRST))).isEqualTo(Map.of("ada", FIRST));
+    }
+
+    @Test
+    void aDeletedUserStaysDeletedWhenAnEditorRemovesTrailingSpaces() throws IOException {
+        overrides().put(Collections.singletonMap("ada", null), Map.of("ada", FIRST));
+        Path file = directory.resolve("users");
+
+        Files.write(file, Files.readAllLines(file).stream().map(String::strip).toList());
+
+        assertThat(overrides().over(Map.of("ada", FIRST))).isEmpty();
     }
 
     @Test

@@ -35,7 +35,8 @@ public final class Overrides {
     /** Reads what {@link #encode} has written; throws an {@link IllegalArgumentException} for anything else. */
     public static Overrides decode(Map<String, String> entries) {
         Map<String, Patch> patches = new HashMap<>();
-        entries.forEach((name, value) -> {
+        entries.forEach((name, written) -> {
+            String value = written.strip();
             String[] parts = name.split("\t", 3);
             if (parts.length < 3 || !Set.of(BASE, CHANGE).contains(parts[0])) {
                 throw new IllegalArgumentException("unknown entry");

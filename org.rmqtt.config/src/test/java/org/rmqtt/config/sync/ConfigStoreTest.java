@@ -88,6 +88,18 @@ class ConfigStoreTest {
     }
 
     @Test
+    void trailingSpacesInTheOverridesAreIgnored() throws IOException {
+        isWritable = false;
+        start().change("org.rmqtt.mqtt", Map.of("max_sessions", 2));
+
+        write(
+                "data/config/overrides",
+                Files.readString(directory.resolve("data/config/overrides")).replace("\n", " \n"));
+
+        assertThat(restarted("org.rmqtt.mqtt")).containsEntry("max_sessions", 2);
+    }
+
+    @Test
     void aChangeIsRefusedAsAWhole() throws IOException {
         ConfigStore store = start();
         String before = Files.readString(directory.resolve("rmqtt.toml"));
