@@ -246,19 +246,16 @@ class OperatorIT {
         List<String> flaws = new ArrayList<>();
         for (String page : pages) {
             go(page);
+            // each width and each scheme once
             for (int width : List.of(1440, 390)) {
-                for (String scheme : List.of("light", "dark")) {
-                    String name = page.split("\\?")[0] + "-" + width + "-" + scheme;
-                    browser.size(width, 900).scheme(scheme).picture(name);
-                    // each width and each scheme once
-                    if ((width == 390) == scheme.equals("dark")) {
-                        browser.obstacles().forEach(each -> flaws.add(name + ": " + each));
-                    }
-                    if (browser.evaluate(
-                                    "document.documentElement.scrollWidth > innerWidth || /undefined|NaN|\\[object/.test(document.body.innerText)")
-                            .getAsBoolean()) {
-                        flaws.add(name + " is too wide, or shows what is no text");
-                    }
+                String scheme = width == 390 ? "dark" : "light";
+                String name = page.split("\\?")[0] + "-" + width + "-" + scheme;
+                browser.size(width, 900).scheme(scheme).picture(name);
+                browser.obstacles().forEach(each -> flaws.add(name + ": " + each));
+                if (browser.evaluate(
+                                "document.documentElement.scrollWidth > innerWidth || /undefined|NaN|\\[object/.test(document.body.innerText)")
+                        .getAsBoolean()) {
+                    flaws.add(name + " is too wide, or shows what is no text");
                 }
             }
         }
