@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.SettingsLog.Change;
 import org.rmqtt.api.config.SettingsLog.Entry;
@@ -62,6 +63,7 @@ final class TableNames {
         });
     }
 
+    @Nullable
     Entry entry(String logKey) {
         return entries.get(logKey);
     }
@@ -111,8 +113,11 @@ final class TableNames {
         List<Named> all = new ArrayList<>();
         companions.values().stream().distinct().forEach(companion -> table(companion.key())
                 .filter(path -> path.rest().equals(TablePath.NAME))
-                .ifPresent(path -> all.add(
-                        new Named(path.list(), companion.names(), entries.get(companion.logKey()), path.index()))));
+                .ifPresent(path -> all.add(new Named(
+                        path.list(),
+                        companion.names(),
+                        Objects.requireNonNull(entry(companion.logKey())),
+                        path.index()))));
         return all.stream()
                 .filter(table -> table.entry.value() != null
                         && all.stream()
@@ -125,7 +130,7 @@ final class TableNames {
     /** False for a key of a named table that no longer exists, unless the revision removed it and its index is free. */
     boolean canRestore(String logKey, Map<String, String> located, Revision revision) {
         Companion companion = companions.get(logKey);
-        if (!Companion.isCompanion(logKey)) {
+        if (companion == null || !Companion.isCompanion(logKey)) {
             // a later version may have used the same index for a named table
             return companion == null;
         } else if (isOccupied(located.getOrDefault(logKey, ""))) {
