@@ -24,7 +24,6 @@ import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerPool;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.test.support.Await;
 
 /**
@@ -97,7 +96,7 @@ class SwapIT {
         return BrokerProcess.in(directory.resolve("node"))
                 .arguments("--plugins-dir", jars.toString())
                 .key("plugins.default_startups", "['" + API + "']")
-                .jvm(CLEARS_SOFT_REFERENCES, Jvm.VERIFY_CLASSES, "-Xmx512m")
+                .jvm(CLEARS_SOFT_REFERENCES, "-Xmx512m")
                 .start();
     }
 
