@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.api.config.Finding;
@@ -35,8 +34,6 @@ public final class Loader {
     /** RMQTT's name for {@code http.laddr} in the file of a shipped plug-in. */
     private static final String HTTP_ADDRESS = "http_laddr";
 
-    private static final String HTTP_PID = "org.apache.felix.http";
-
     private final Sources sources;
     private final PluginCatalog catalog;
     private final Map<String, Map<String, Value>> values = new LinkedHashMap<>();
@@ -48,8 +45,6 @@ public final class Loader {
     /** Those with an address, a wrong one too. */
     private final Set<String> addressed = new HashSet<>();
 
-    /** Where each listener sets {@code max_mqueue_len} last. */
-    private final Map<String, Where> queueLengths = new LinkedHashMap<>();
     /** Where the keys of each plug-in stand. */
     private final Map<String, Map<String, Where>> keys = new LinkedHashMap<>();
 
@@ -80,8 +75,8 @@ public final class Loader {
     private void defaults() {
         put("org.rmqtt.node", "id", 1, Source.DEFAULT);
         put("org.rmqtt.log", "to", "console", Source.DEFAULT);
-        put("org.rmqtt.plugins", "default_startups", new String[0], Source.DEFAULT);
-        put(HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
+        put(Catalog.PLUGINS_PID, "default_startups", new String[0], Source.DEFAULT);
+        put(Catalog.HTTP_PID, "laddr", "127.0.0.1:6060", Source.DEFAULT);
         configure(DefaultPlugins.FIRST);
         configure(DefaultPlugins.SECURITY);
         configure(catalog.configured(List.of()));
@@ -174,8 +169,6 @@ public final class Loader {
                 take(pid, key, path, raw, source, where);
                 if (key.name().equals("addr")) {
                     addressed.add(name);
-                } else if (key.name().equals("max_mqueue_len")) {
-                    queueLengths.put(name, where);
                 }
             }
         }
@@ -232,8 +225,7 @@ public final class Loader {
         Where where = places.apply(path);
         keys.computeIfAbsent(plugin, any -> new LinkedHashMap<>()).put(path, where);
         Section known = catalog.of(plugin);
-        for (MoreKeys.RuleList list :
-                known == null ? List.<MoreKeys.RuleList>of() : known.schema().ruleLists()) {
+        for (MoreKeys.RuleList list : ruleLists(plugin)) {
             if ((path + ".").startsWith(list.name() + ".")) {
                 rules(plugin, list, path, raw, source, places);
                 return;
@@ -257,20 +249,21 @@ public final class Loader {
         }
     }
 
+    private List<MoreKeys.RuleList> ruleLists(String plugin) {
+        Section known = catalog.of(plugin);
+        return known == null ? List.of() : known.schema().ruleLists();
+    }
+
     /** Sets the rule lists that no source has set to their built-in rules. */
     private List<Loaded.BuiltInRules> builtInRules() {
         Set<String> plugins = new LinkedHashSet<>(DefaultPlugins.FIRST);
-        plugins.addAll(listed());
-        plugins.addAll(catalog.startedByDeployment());
+        plugins.addAll(Loaded.started(values, catalog));
         plugins.addAll(sources.plugins().keySet());
         List<Loaded.BuiltInRules> applied = new ArrayList<>();
         for (String plugin : plugins) {
-            Section known = catalog.of(plugin);
-            for (MoreKeys.RuleList list : known == null
-                    ? List.<MoreKeys.RuleList>of()
-                    : known.schema().ruleLists()) {
+            for (MoreKeys.RuleList list : ruleLists(plugin)) {
                 if (list.builtIn().length > 0 && !properties(plugin).containsKey(list.name())) {
-                    put(known.pid(), list.name(), list.builtIn(), Source.DEFAULT);
+                    put(KeyCatalog.pid(plugin), list.name(), list.builtIn(), Source.DEFAULT);
                     applied.add(new Loaded.BuiltInRules(plugin, list));
                 }
             }
@@ -284,9 +277,7 @@ public final class Loader {
         if (known == null || !known.schema().needsReading()) {
             return;
         }
-        boolean isStarted = Stream.of(
-                        listed(), DefaultPlugins.FIRST, DefaultPlugins.LATER, catalog.startedByDeployment())
-                .anyMatch(plugins -> plugins.contains(plugin));
+        boolean isStarted = Loaded.started(values, catalog).contains(plugin);
         for (Finding found : known.schema().read(properties(plugin)).findings()) {
             Where where = where(plugin, found.path());
             switch (found.kind()) {
@@ -305,7 +296,7 @@ public final class Loader {
 
     private List<String> listed() {
         return List.of((String[])
-                values.get("org.rmqtt.plugins").get("default_startups").value());
+                values.get(Catalog.PLUGINS_PID).get("default_startups").value());
     }
 
     private Map<String, Object> properties(String plugin) {
@@ -457,7 +448,7 @@ public final class Loader {
         if (queueLength != null && queueLength.value().equals(0)) {
             findings.add(
                     Severity.WARNING,
-                    queueLengths.get(name),
+                    findings.at(queueLength.location()),
                     "listener." + name
                             + ".max_mqueue_len = 0 does not mean unlimited: nothing is queued, so acknowledged messages for offline or slow clients are dropped");
         }
@@ -487,7 +478,7 @@ public final class Loader {
 
     /** There is one HTTP server for console, API and dashboard: RMQTT's key of the API is another name of its address. */
     private Value httpAddress() {
-        Value address = values.get(HTTP_PID).get("laddr");
+        Value address = values.get(Catalog.HTTP_PID).get("laddr");
         String plugin = keys.keySet().stream()
                 .filter(each -> catalog.shippedPlugins().contains(each)
                         && catalog.of(each).key(HTTP_ADDRESS) != null)
@@ -510,12 +501,16 @@ public final class Loader {
     /** The address of the HTTP server, as Felix wants it. */
     private void http() {
         Value address = httpAddress();
-        values.get(HTTP_PID).put("laddr", address);
+        values.get(Catalog.HTTP_PID).put("laddr", address);
         String text = address.value().toString();
         int colon = text.lastIndexOf(':');
         String host = text.substring(0, colon).replaceAll("[\\[\\]]", "");
-        put(HTTP_PID, "org.apache.felix.http.host", host, address.source());
-        put(HTTP_PID, "org.osgi.service.http.port", Integer.valueOf(text.substring(colon + 1)), address.source());
-        put(HTTP_PID, "org.apache.felix.http.enable", true, Source.DEFAULT);
+        put(Catalog.HTTP_PID, "org.apache.felix.http.host", host, address.source());
+        put(
+                Catalog.HTTP_PID,
+                "org.osgi.service.http.port",
+                Integer.valueOf(text.substring(colon + 1)),
+                address.source());
+        put(Catalog.HTTP_PID, "org.apache.felix.http.enable", true, Source.DEFAULT);
     }
 }

@@ -43,11 +43,9 @@ class ConfigStoreTest {
 
     private ConfigStore start() throws IOException {
         Path data = directory.resolve("data");
-        return new ConfigStore(
-                new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of()),
-                data,
-                catalog,
-                file -> isWritable);
+        ConfigFiles files =
+                new ConfigFiles(directory.resolve("rmqtt.toml"), data, environment, Map.of(), warning -> {});
+        return new ConfigStore(new UsabilityCheck(catalog, files, plugin -> false), data, file -> isWritable);
     }
 
     private Map<String, Object> restarted(String pid) throws IOException {
@@ -87,6 +85,18 @@ class ConfigStoreTest {
         assertThat(directory.resolve("data/secrets")).doesNotExist();
         write("rmqtt.toml", "mqtt.max_sessions = 3\n");
         assertThat(restarted("org.rmqtt.mqtt")).containsEntry("max_sessions", 3);
+    }
+
+    @Test
+    void trailingSpacesInTheOverridesAreIgnored() throws IOException {
+        isWritable = false;
+        start().change("org.rmqtt.mqtt", Map.of("max_sessions", 2));
+
+        write(
+                "data/config/overrides",
+                Files.readString(directory.resolve("data/config/overrides")).replace("\n", " \n"));
+
+        assertThat(restarted("org.rmqtt.mqtt")).containsEntry("max_sessions", 2);
     }
 
     @Test
