@@ -26,6 +26,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
@@ -187,6 +188,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         List<MovedClient> moved = former.map(places -> places.movedBy(state)).orElse(null);
         // before sessions leave: what this node has not passed on goes to where they are now
         Runnable tellMoves = moved == null ? () -> {} : () -> hub.haveMoved(moved, state.nodes());
+        Map<String, WillPublisher> wills = parts.obligations().publishersFor(state);
         observe(installer.install(
                 state,
                 List.of(hub.early(), inboxes),
@@ -197,7 +199,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         inboxes.joined();
         liveness.restart();
         // wills go to all nodes, so not before the loops know the way there
-        parts.obligations().reset(state, leftBehind);
+        parts.obligations().reset(state, leftBehind, wills);
     }
 
     // ---- the membership

@@ -3,6 +3,7 @@ package org.rmqtt.core.log;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -68,11 +69,28 @@ public final class ObligationRunner implements StateObserver {
     }
 
     /**
+     * Finds the publishers for the wills of a state that is about to be installed. That removes the sessions which have moved, and
+     * only they know whether their clients have sent DISCONNECT.
+     */
+    public Map<String, WillPublisher> publishersFor(BrokerState state) {
+        Map<String, WillPublisher> found = new HashMap<>();
+        state.obligations().stream()
+                .filter(obligation -> obligation.isWill() && obligation.nodeId() == ownNode)
+                .forEach(will -> found.computeIfAbsent(will.clientId(), publishers));
+        return found;
+    }
+
+    /**
      * Another state takes the place of the one before.
      *
      * @param leftBehind wills of the old state that nobody else is going to publish
      */
     public void reset(BrokerState state, Collection<Obligation> leftBehind) {
+        reset(state, leftBehind, Map.of());
+    }
+
+    /** The same with the result of {@link #publishersFor}. */
+    public void reset(BrokerState state, Collection<Obligation> leftBehind, Map<String, WillPublisher> known) {
         Collection<Obligation> obligations = state.obligations();
         open.clear();
         Set<Long> stay = new HashSet<>();
@@ -81,7 +99,7 @@ public final class ObligationRunner implements StateObserver {
         leftBehind.forEach(will -> publishSoon(will, publishers.apply(will.clientId())));
         wills.reset(obligations.stream().filter(Obligation::isWill).toList());
         long now = env.currentTimeMillis();
-        obligations.forEach(obligation -> obliged(obligation, Math.max(now, state.timeMillis())));
+        obligations.forEach(obligation -> obliged(obligation, Math.max(now, state.timeMillis()), known));
         end(0);
     }
 
@@ -103,6 +121,10 @@ public final class ObligationRunner implements StateObserver {
 
     @Override
     public void obliged(Obligation obligation, long timeMillis) {
+        obliged(obligation, timeMillis, Map.of());
+    }
+
+    private void obliged(Obligation obligation, long timeMillis, Map<String, WillPublisher> known) {
         stateMillis = timeMillis;
         if (obligation.isWill()) {
             wills.add(obligation);
@@ -113,7 +135,8 @@ public final class ObligationRunner implements StateObserver {
         }
         open.put(obligation.id(), obligation);
         if (!held) {
-            WillPublisher publisher = publishers.apply(obligation.clientId());
+            String clientId = obligation.clientId();
+            WillPublisher publisher = known.containsKey(clientId) ? known.get(clientId) : publishers.apply(clientId);
             begun.add(() -> begin(obligation, publisher, timeMillis));
         }
     }
