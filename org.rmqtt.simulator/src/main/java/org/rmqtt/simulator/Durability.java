@@ -16,6 +16,7 @@ import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.simulator.world.Coverage;
+import org.rmqtt.simulator.world.Publication;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
@@ -33,18 +34,20 @@ final class Durability {
 
     private final SimCluster cluster;
     private final List<SimClient> clients;
+    private final History history;
 
     /** The nodes that have ever synced each message. */
     private final Map<String, Set<Long>> synced = new HashMap<>();
 
-    Durability(SimCluster cluster, List<SimClient> clients) {
+    Durability(SimCluster cluster, List<SimClient> clients, Timeline timeline) {
+        this.history = new History(clients, timeline);
         this.cluster = cluster;
         this.clients = clients;
     }
 
     void watch() {
         cluster.nodes().forEach(node -> node.disk().onDurable(bytes -> note(node.id(), bytes)));
-        clients.forEach(client -> client.onAcknowledged(message -> check(client, message)));
+        clients.forEach(client -> client.onAcknowledged(this::check));
         compareReplicas();
     }
 
@@ -60,15 +63,17 @@ final class Durability {
     }
 
     /** A node without its storage plug-in confirms from memory, so it counts for the messages that were in flight meanwhile. */
-    private void check(SimClient publisher, Published message) {
+    private void check(Publication sent) {
+        Published message = sent.message();
         cluster.nodes().forEach(node -> node.disk().settle());
         Set<Long> nodes = synced.getOrDefault(message.text(), Set.of());
-        long sentMillis = publisher.firstSentMillis(message);
         long disks = cluster.nodes().stream()
-                .filter(node -> nodes.contains(node.id()) || node.hasRunWithoutStorageSince(sentMillis))
+                .filter(node -> nodes.contains(node.id()) || node.hasRunWithoutStorageSince(sent.sentMillis()))
                 .count();
-        if (disks < cluster.settings().policy().minReplicas()) {
-            new History(clients).stillAwaiting(message).ifPresent(subscriber -> {
+        boolean mayHaveExpired = History.mayExpire(message)
+                && sent.acknowledgedMillis() >= sent.sentMillis() + 1000 * message.expirySeconds();
+        if (disks < cluster.settings().policy().minReplicas() && !mayHaveExpired) {
+            history.stillAwaiting(sent).ifPresent(subscriber -> {
                 throw new AssertionError("not durable: '" + message.text() + "' was acknowledged on " + disks
                         + " disks, before " + subscriber.id() + " had it");
             });

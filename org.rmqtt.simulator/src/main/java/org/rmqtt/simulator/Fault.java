@@ -30,14 +30,14 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
                 : any;
         cluster.note("FAULT " + kind + " begins on node" + node.id() + " for " + durationMillis + " ms");
         return switch (kind) {
-            case CRASH -> restart(List.of(node), SimNode::kill);
-            case POWER -> restart(dice.oneIn(4) ? cluster.nodes() : List.of(node), SimNode::losePower);
+            case CRASH ->
+                dice.oneIn(4) ? dieInDirectoryChange(node, node::kill, dice) : restart(List.of(node), SimNode::kill);
+            case POWER ->
+                dice.oneIn(3)
+                        ? dieInDirectoryChange(node, node::losePower, dice)
+                        : restart(dice.oneIn(4) ? cluster.nodes() : List.of(node), SimNode::losePower);
             case TERMINATE -> restart(List.of(node), SimNode::terminate);
-            case WIPE ->
-                loseDisk(budget, node, () -> {
-                    node.losePower();
-                    node.disk().wipe();
-                });
+            case WIPE -> loseDisk(budget, node, () -> wipe(node));
             case ROT ->
                 dice.oneIn(2)
                         ? rotWhileRunning(budget, node)
@@ -50,6 +50,8 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case PARTITION -> partition(cluster, node, dice);
             case SLOW_DISK -> during(on -> node.disk().setSlow(on ? dice.pick(List.of(20, 200, 2000)) : 0));
             case FULL_DISK -> during(node.disk()::setFull);
+            case FAILING_FSYNC -> during(on -> node.disk().setSyncFailures(on ? dice.pick(List.of(10, 50, 100)) : 0));
+            case MEMBERSHIP -> removeAndAdd(cluster, budget, node, dice);
             case ONE_WAY ->
                 oneWay(cluster.network(), node.id(), dice.pick(cluster.nodes()).id(), dice);
             case CLOCK -> budget.jump(node, dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
@@ -68,6 +70,41 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
     private static Runnable restart(List<SimNode> nodes, Consumer<SimNode> end) {
         nodes.forEach(end);
         return () -> nodes.forEach(SimNode::start);
+    }
+
+    /** The node dies while its journal starts a segment or compacts, if that happens before the fault ends. */
+    private static Runnable dieInDirectoryChange(SimNode node, Runnable death, Dice dice) {
+        node.disk().dieAtDirectoryCall(dice.between(1, 12), death);
+        return () -> {
+            node.disk().dieAtDirectoryCall(0, () -> {});
+            node.start();
+        };
+    }
+
+    private static Runnable removeAndAdd(SimCluster cluster, FaultBudget budget, SimNode node, Dice dice) {
+        Runnable restart =
+                switch (dice.below(4)) {
+                    case 0 -> () -> {};
+                    case 1 -> loseDisk(budget, node, () -> wipe(node));
+                    default -> restart(List.of(node), SimNode::terminate);
+                };
+        boolean[] isOver = new boolean[1];
+        cluster.scheduler().afterMillis(dice.below(2000), () -> {
+            if (!isOver[0]) {
+                cluster.note("node" + node.id() + " is being removed from the cluster");
+                cluster.log().removeMember(node.id());
+            }
+        });
+        return () -> {
+            isOver[0] = true;
+            cluster.log().addMember(node.id());
+            restart.run();
+        };
+    }
+
+    private static void wipe(SimNode node) {
+        node.losePower();
+        node.disk().wipe();
     }
 
     private static Runnable during(Consumer<Boolean> toggle) {

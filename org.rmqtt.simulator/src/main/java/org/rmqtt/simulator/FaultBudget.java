@@ -11,17 +11,22 @@ import org.rmqtt.simulator.world.SimNode;
 /** Keeps the faults of a run within what the cluster promises to survive: one lost disk and one wrong clock at a time. */
 final class FaultBudget {
     private final SimCluster cluster;
+    private final Timeline timeline;
     private BooleanSupplier isDiskRepaired = () -> true;
     private boolean isClockWrong;
 
-    FaultBudget(SimCluster cluster) {
+    FaultBudget(SimCluster cluster, Timeline timeline) {
+        this.timeline = timeline;
         this.cluster = cluster;
     }
 
     /** The kinds for which a node without a cluster has no remedy, given the other kinds of its run. */
     static Set<FaultKind> beyondOneNode(Collection<FaultKind> swarm) {
-        Set<FaultKind> kinds = EnumSet.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.CLOCK);
-        if (swarm.stream().anyMatch(Set.of(FaultKind.CRASH, FaultKind.POWER, FaultKind.FULL_DISK)::contains)) {
+        Set<FaultKind> kinds = EnumSet.of(FaultKind.WIPE, FaultKind.ROT, FaultKind.CLOCK, FaultKind.MEMBERSHIP);
+        if (swarm.stream()
+                .anyMatch(
+                        Set.of(FaultKind.CRASH, FaultKind.POWER, FaultKind.FULL_DISK, FaultKind.FAILING_FSYNC)
+                                ::contains)) {
             kinds.add(FaultKind.STORAGE_RESTART);
         }
         return kinds;
@@ -39,6 +44,7 @@ final class FaultBudget {
             return false;
         }
         cluster.expectDamage();
+        timeline.add(Timeline.Event.DISK_LOSS, node.id());
         long store = store(node);
         SimProcess process = node.process();
         isDiskRepaired = () -> store(node) != store

@@ -28,6 +28,10 @@ public enum FaultKind {
     STORAGE_RESTART(true),
     /** Writes to a disk fail. */
     FULL_DISK(true),
+    /** Some or all fsyncs of a disk fail. */
+    FAILING_FSYNC(true),
+    /** A node is removed from the cluster, drained, dead or running, and added again with its disk or an empty one. */
+    MEMBERSHIP(true),
     /** A node dies, and returns with an empty disk. */
     WIPE(true),
     /** A bit flips under a running node, or a node returns with a flipped bit, a truncated segment or a missing one. */

@@ -4,10 +4,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.core.replication.ReplicaPolicy;
@@ -43,6 +41,7 @@ public final class Simulation {
     private final SimCluster cluster;
     private final Scheduler scheduler;
     private final Workload workload;
+    private final Timeline timeline;
     private final FaultBudget budget;
     private final List<Fault> faults = new ArrayList<>();
     private final Set<Integer> skipped;
@@ -83,6 +82,7 @@ public final class Simulation {
         this.cluster = new SimCluster(dice.next(), settings);
         this.scheduler = cluster.scheduler();
         scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
+        this.timeline = new Timeline(cluster);
         this.workload = new Workload(cluster, dice.split());
         List<FaultKind> swarm = new ArrayList<>(EnumSet.copyOf(kinds));
         FaultKind always = dice.pick(swarm);
@@ -91,9 +91,9 @@ public final class Simulation {
             Set<FaultKind> beyond = FaultBudget.beyondOneNode(swarm);
             swarm.replaceAll(kind -> beyond.contains(kind) ? FaultKind.PAUSE : kind);
         }
-        this.budget = new FaultBudget(cluster);
+        this.budget = new FaultBudget(cluster, timeline);
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
-        new Durability(cluster, workload.clients()).watch();
+        new Durability(cluster, workload.clients(), timeline).watch();
         long start = 0;
         int target = 0;
         for (int i = dice.between(2, 8); i > 0; i--) {
@@ -119,11 +119,24 @@ public final class Simulation {
         Throwable failure = null;
         try {
             cluster.note(cluster.settings().toString());
+            timeline.start();
             cluster.start();
             workload.connect();
+            awaitSteadyState();
+            IsolationProbe probe =
+                    new IsolationProbe(cluster, timeline, dice.pick(cluster.nodes()), dice.pick(cluster.nodes()));
+            probe.start();
             injectFaults();
+            probe.stop();
             judge();
+            probe.violation().ifPresent(Simulation::fail);
+            if (BrokenLinkCheck.appliesTo(cluster.settings()) && dice.oneIn(2)) {
+                awaitSteadyState();
+                new BrokenLinkCheck(cluster, workload, dice).run();
+                judge();
+            }
             audit();
+            retained().verifyReplay(dice.pick(cluster.nodes()));
         } catch (Scheduler.Failure e) {
             failure = e.getCause();
         } catch (AssertionError e) {
@@ -138,6 +151,28 @@ public final class Simulation {
                 faults.size(),
                 deliveries,
                 cluster.coverage().reached());
+    }
+
+    private static void fail(String problem) {
+        throw new AssertionError(problem);
+    }
+
+    private void awaitSteadyState() {
+        long deadline = scheduler.millis() + RECOVERY_MILLIS;
+        do {
+            scheduler.runFor(POLL_MILLIS);
+            if (scheduler.millis() > deadline) {
+                fail("not steady: a node or a link is unhealthy without a fault");
+            }
+        } while (!timeline.isSteady(scheduler.millis() - POLL_MILLIS, scheduler.millis()));
+    }
+
+    private History history() {
+        return new History(workload.clients(), timeline);
+    }
+
+    private RetainedCheck retained() {
+        return new RetainedCheck(cluster, workload.clients(), timeline);
     }
 
     private void injectFaults() {
@@ -223,7 +258,7 @@ public final class Simulation {
     }
 
     private void judge() {
-        History history = new History(workload.clients());
+        History history = history();
         for (long millis : List.of(POLL_MILLIS, GRACE_MILLIS)) {
             finish(
                     () -> {
@@ -241,20 +276,19 @@ public final class Simulation {
         do {
             scheduler.runFor(stepMillis);
         } while (unfinished.get().isPresent() && scheduler.millis() < deadline);
-        history.violation().or(unfinished).ifPresent(problem -> {
-            throw new AssertionError(problem);
-        });
+        history.violation().or(unfinished).ifPresent(Simulation::fail);
     }
 
     /**
      * A follower's replica can be wrong without any client noticing. So one more message is queued for the subscribers, and the node of
-     * one loses power. The message must arrive without that node, and nothing acknowledged may be delivered again.
+     * one loses power. The message must arrive without that node, and nothing acknowledged may be delivered again. In
+     * half of the runs all nodes lose power instead, so that everything must come from the disks.
      */
     private void audit() {
         List<SimClient> clients = workload.clients();
         List<Integer> before =
                 clients.stream().map(client -> client.deliveries().size()).toList();
-        List<SimClient> subscribers = new History(clients)
+        List<SimClient> subscribers = history()
                 .persistentSubscribers()
                 .filter(client -> !client.subscriptions().isEmpty())
                 .toList();
@@ -265,20 +299,19 @@ public final class Simulation {
         }
         List<SimClient.Visit> visits = dice.pick(subscribers).visits();
         SimNode node = cluster.node(visits.get(visits.size() - 1).node());
-        cluster.note("AUDIT: node" + node.id() + " loses power");
-        node.losePower();
+        List<SimNode> victims = dice.oneIn(2) ? cluster.nodes() : List.of(node);
+        cluster.note("AUDIT: nodes " + victims.stream().map(SimNode::id).toList() + " lose power");
+        victims.forEach(SimNode::losePower);
         clients.stream()
                 .filter(client -> client.isBrokerSilent() || subscribers.contains(client))
                 .forEach(client -> client.drop(false));
-        if (cluster.nodes().size() > 1) {
-            History history = new History(clients);
+        if (victims.size() < cluster.nodes().size()) {
+            History history = history();
             finish(history::unfinished, POLL_MILLIS, history);
         }
         judge();
         for (int i = 0; i < clients.size(); i++) {
-            History.redelivery(clients.get(i), before.get(i)).ifPresent(problem -> {
-                throw new AssertionError(problem);
-            });
+            History.redelivery(clients.get(i), before.get(i)).ifPresent(Simulation::fail);
         }
     }
 
@@ -287,18 +320,9 @@ public final class Simulation {
         if (!cluster.nodes().stream().allMatch(SimNode::isReady)) {
             return Optional.of("not ready: a node does not accept clients");
         }
-        List<Map<String, String>> retained =
-                cluster.nodes().stream().map(Simulation::retained).distinct().toList();
-        if (retained.size() > 1) {
-            return Optional.of("retained: the nodes disagree: " + retained);
-        }
-        Optional<String> lost = workload.clients().stream()
-                .flatMap(client -> client.acknowledged().stream())
-                .filter(message -> message.retain() && !retained.get(0).containsKey(message.topic()))
-                .findFirst()
-                .map(message -> "lost retained: nothing is retained for " + message.topic());
-        if (lost.isPresent() || cluster.nodes().size() == 1) {
-            return lost;
+        Optional<String> problem = retained().problem();
+        if (problem.isPresent() || cluster.nodes().size() == 1) {
+            return problem;
         }
         if (cluster.log().state().with(state -> state.nodes().size())
                 < cluster.nodes().size()) {
@@ -309,14 +333,5 @@ public final class Simulation {
                                 nodes.size() == cluster.settings().policy().replicas())
                 ? Optional.empty()
                 : Optional.of("replicas: a session has too few or too many");
-    }
-
-    private static Map<String, String> retained(SimNode node) {
-        Map<String, String> values = new TreeMap<>();
-        node.broker()
-                .runtime()
-                .retained("retained/#", 0, 100)
-                .forEach(message -> values.put(message.topic(), SimClient.text(message.payload())));
-        return values;
     }
 }

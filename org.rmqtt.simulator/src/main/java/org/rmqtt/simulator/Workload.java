@@ -3,15 +3,20 @@ package org.rmqtt.simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
 
 /** The clients of a run: they publish in bursts, move between nodes, and reconnect when their node is gone or silent. */
 final class Workload {
+    /** A Message Expiry Interval that outlasts any run and any jump of a clock. */
+    static final long LONG_EXPIRY_SECONDS = 3600;
+
     private static final long TICK_MILLIS = 200;
     private static final long CONNECT_TIMEOUT_MILLIS = 15_000;
     private static final int MAX_MESSAGES = 1000;
@@ -49,6 +54,9 @@ final class Workload {
         /** It is offline most of the time, and leaves again before it has drained its backlog. */
         boolean isSleeper;
 
+        /** A filter that it subscribes to and unsubscribes from in turn; null if it has none. */
+        String toggledFilter;
+
         Actor(SimClient client) {
             this.client = client;
         }
@@ -61,12 +69,23 @@ final class Workload {
             if (isLate || now - heardMillis > patienceMillis) {
                 client.close();
             }
-            if (isSleeper && isActive && client.isConnected() && dice.oneIn(2)) {
+            if (isSleeper && isActive && client.isConnected() && dice.oneIn(client.isDurable() ? 2 : 6)) {
                 client.close();
-                offlineUntil = now + dice.between(2000, 20_000);
+                offlineUntil = now + dice.between(2000, client.isDurable() ? 20_000 : 8000);
+            }
+            if (toggledFilter != null && isActive && client.isQuiet() && dice.oneIn(8)) {
+                toggle();
             }
             if (!client.hasSocket() && (now >= offlineUntil || !isActive)) {
                 connect();
+            }
+        }
+
+        private void toggle() {
+            if (client.subscriptions().isEmpty()) {
+                client.subscribe(toggledFilter, QoS.EXACTLY_ONCE);
+            } else {
+                client.unsubscribe(toggledFilter);
             }
         }
 
@@ -105,27 +124,55 @@ final class Workload {
         }
         for (int i = dice.oneIn(6) ? 0 : dice.between(1, 2); i > 0; i--) {
             add("sleeper" + i, false).subscribe(dice.oneIn(2) ? "t/0" : "t/#", dice.pick(RELIABLE));
-            actors.get(actors.size() - 1).isSleeper = true;
+            newest().isSleeper = true;
         }
         for (int i = dice.between(0, 2); i > 0; i--) {
-            add("clean" + i, true).subscribe("t/#", QoS.EXACTLY_ONCE);
+            SimClient subscriber = add("clean" + i, true);
+            subscriber.subscribe("t/#", dice.pick(RELIABLE));
+            subscriber.subscribe(RetainedCheck.PREFIX + "#", QoS.AT_LEAST_ONCE);
+        }
+        if (dice.oneIn(2)) {
+            add("toggler", dice.oneIn(3)).subscribe("t/1", QoS.EXACTLY_ONCE);
+            newest().toggledFilter = "t/1";
+        }
+        if (dice.oneIn(2)) {
+            // QoS 2 state cannot be resumed if the session has expired and the CONNACK that said so was lost
+            add("expiring", false)
+                    .withMqtt5(16)
+                    .withSessionExpiry(dice.between(1, 5))
+                    .subscribe("t/1", QoS.AT_LEAST_ONCE);
+            newest().isSleeper = true;
         }
         for (int i = dice.oneIn(2) ? 0 : dice.between(2, 3); i > 0; i--) {
             add("member" + i, false).subscribe("$share/g/t/#", QoS.EXACTLY_ONCE);
         }
         for (int i = dice.between(2, 4); i > 0; i--) {
             SimClient publisher = add("pub" + i, i > 1 && dice.oneIn(4));
-            publishers.add(actors.get(actors.size() - 1));
+            publishers.add(newest());
             if (dice.oneIn(2)) {
                 publisher.withWill(dice.pick(RELIABLE));
+                publisher.withWillDelay(
+                        publisher.isMqtt5() && publisher.isDurable() && dice.oneIn(2) ? dice.between(1, 5) : 0);
             }
         }
     }
 
     private SimClient add(String id, boolean isClean) {
         SimClient client = new SimClient(cluster, id, isClean);
-        actors.add(new Actor(client));
+        if (dice.oneIn(2)) {
+            client.withMqtt5(dice.pick(List.of(4, 16, 65_535)));
+        }
+        adopt(client);
         return client;
+    }
+
+    /** Makes a client part of the workload. */
+    void adopt(SimClient client) {
+        actors.add(new Actor(client));
+    }
+
+    private Actor newest() {
+        return actors.get(actors.size() - 1);
     }
 
     List<SimClient> clients() {
@@ -226,12 +273,29 @@ final class Workload {
             scheduler.after(1000L * dice.below(dice.pick(List.of(3000, 30_000, 300_000))), actor::move);
         }
         for (int i = dice.between(1, 8); i > 0 && isActive && messages < MAX_MESSAGES; i--) {
-            QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
-            String text = publisher.id() + " q" + qos.value() + " " + ++messages + ".";
-            boolean retain = dice.oneIn(10);
-            String prefix = retain ? "retained/" : dice.oneIn(15) ? "$delayed/" + dice.between(1, 8) + "/later/" : "t/";
-            publisher.publish(new SimClient.Published(prefix + dice.below(2), text, qos, retain, payloadSize()));
+            publisher.publish(nextMessage(publisher));
         }
+    }
+
+    private Published nextMessage(SimClient publisher) {
+        QoS qos = dice.oneIn(10) ? QoS.AT_MOST_ONCE : dice.pick(RELIABLE);
+        String text = nextText(publisher, qos);
+        if (dice.oneIn(10)) {
+            String topic = RetainedCheck.PREFIX + dice.below(RetainedCheck.TOPICS);
+            return new Published(topic, text, qos, true, dice.oneIn(6) ? Published.EMPTY : payloadSize());
+        }
+        if (dice.oneIn(15)) {
+            String topic = "$delayed/" + dice.between(1, 8) + "/later/" + dice.below(2);
+            return new Published(topic, text, qos, false, payloadSize());
+        }
+        long expirySeconds = publisher.isMqtt5() && dice.oneIn(4)
+                ? dice.pick(List.of(2L, 5L, LONG_EXPIRY_SECONDS))
+                : MessageProperties.NO_EXPIRY;
+        return new Published("t/" + dice.below(2), text, qos, false, payloadSize(), expirySeconds);
+    }
+
+    private String nextText(SimClient publisher, QoS qos) {
+        return publisher.id() + " q" + qos.value() + " " + ++messages + ".";
     }
 
     private int payloadSize() {
@@ -241,8 +305,20 @@ final class Workload {
     /** Publishes one more message that all subscribers want, and returns its publisher. */
     SimClient publishOnce() {
         SimClient publisher = dice.pick(publishers).client;
-        publisher.publish("t/0", publisher.id() + " q2 " + ++messages + ".", QoS.EXACTLY_ONCE);
+        publishOnce(publisher, QoS.EXACTLY_ONCE);
         return publisher;
+    }
+
+    /** The same with a given client. */
+    void publishOnce(SimClient publisher, QoS qos) {
+        publisher.publish("t/0", nextText(publisher, qos), qos);
+    }
+
+    /** The same with each publisher; returns them. */
+    List<SimClient> publishOnEach() {
+        List<SimClient> all = publishers.stream().map(actor -> actor.client).toList();
+        all.forEach(publisher -> publishOnce(publisher, QoS.EXACTLY_ONCE));
+        return all;
     }
 
     private void move() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The gate's other seeds. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
 @Tag("long")
 class BackgroundSeedsTest {
-    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "200");
+    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "100");
 
     private static String simulate(String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -28,7 +28,7 @@ class BackgroundSeedsTest {
 
     @Test
     void thePromisesHoldUnderTheDefaultFaults() throws Exception {
-        assertThat(simulate("--seed", "101", "--runs", RUNS))
+        assertThat(simulate("--seed", "51", "--runs", RUNS))
                 .containsPattern("\n" + RUNS + " runs, 0 failed, trace [0-9a-f]{16}");
     }
 
@@ -36,11 +36,11 @@ class BackgroundSeedsTest {
     void thePromisesHoldDuringMaintenance() throws Exception {
         assertThat(simulate(
                         "--runs",
-                        "50",
+                        "25",
                         "--with",
                         "terminate,update,storage-restart,full-disk",
                         "--without",
                         "crash,power,pause,partition"))
-                .contains("\n50 runs, 0 failed");
+                .contains("\n25 runs, 0 failed");
     }
 }

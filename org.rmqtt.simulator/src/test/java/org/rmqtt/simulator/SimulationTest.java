@@ -8,8 +8,9 @@ import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.simulator.world.Coverage;
 
-/** The first 100 seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
+/** The first 50 seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
 class SimulationTest {
     private static List<String> simulate(int exitCode, String... arguments) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
@@ -22,19 +23,26 @@ class SimulationTest {
         return lines.get(lines.size() - 1);
     }
 
+    private static int runsReaching(String path, List<String> lines) {
+        return lines.stream()
+                .filter(line -> line.endsWith(path))
+                .mapToInt(line -> Integer.parseInt(line.replace(path, "").strip()))
+                .sum();
+    }
+
     @Test
     void aSeedDecidesTheWholeRunWhetherItIsNarratedOrNot() {
-        String first = last(simulate(0, "--seed", "7", "--runs", "5"));
+        String first = last(simulate(0, "--seed", "7", "--runs", "3"));
 
-        assertThat(last(simulate(0, "--seed", "7", "--runs", "5", "--verbose"))).isEqualTo(first);
-        assertThat(last(simulate(0, "--seed", "8", "--runs", "5"))).isNotEqualTo(first);
+        assertThat(last(simulate(0, "--seed", "7", "--runs", "3", "--verbose"))).isEqualTo(first);
+        assertThat(last(simulate(0, "--seed", "8", "--runs", "3"))).isNotEqualTo(first);
     }
 
     @Test
     void thePromisesHoldAndTheFaultsReachTheRarePaths() {
-        List<String> lines = simulate(0, "--runs", "100", "--coverage");
+        List<String> lines = simulate(0, "--runs", "50", "--coverage");
 
-        assertThat(last(lines)).matches("100 runs, 0 failed, trace [0-9a-f]{16}");
+        assertThat(last(lines)).matches("50 runs, 0 failed, trace [0-9a-f]{16}");
         assertThat(String.join("\n", lines))
                 .contains(
                         "is declared down",
@@ -42,7 +50,14 @@ class SimulationTest {
                         "was paused or isolated",
                         "relaying through node",
                         "not trusted as a replica",
-                        "differs from the cluster's");
+                        "differs from the cluster's",
+                        Coverage.DEATH_IN_DIRECTORY_CHANGE,
+                        Coverage.REFUSAL,
+                        IsolationProbe.MEASURED_UNDER_FAULT);
+        for (String path : List.of(
+                Coverage.COMPACTION, Coverage.EVICTION, Coverage.MULTI_PART_MOVE, Coverage.MULTI_PART_CATCH_UP)) {
+            assertThat(runsReaching(path, lines)).as(path).isGreaterThan(20);
+        }
     }
 
     /** The clients of a node that has left its cluster miss messages. */

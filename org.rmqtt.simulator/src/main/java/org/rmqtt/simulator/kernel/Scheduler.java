@@ -9,6 +9,9 @@ public final class Scheduler {
     /** A millisecond in nanoseconds. */
     public static final long MILLIS = 1_000_000;
 
+    /** The time, in milliseconds, of something that has not happened. Durations can be added to it. */
+    public static final long NEVER = Long.MAX_VALUE / 2;
+
     /** More events than this at the speed of ordinary tasks mean that something spins. */
     private static final long MAX_EVENTS = 20_000_000;
 

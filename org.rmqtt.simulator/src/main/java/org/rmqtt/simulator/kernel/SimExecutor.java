@@ -55,6 +55,10 @@ public class SimExecutor extends AbstractExecutorService implements ScheduledExe
         tasksUntilStall = taskCount;
     }
 
+    final boolean isStalled() {
+        return isStalled;
+    }
+
     /** Whether it has nothing to run now; timers do not count. */
     public boolean isIdle() {
         return tasks.isEmpty();

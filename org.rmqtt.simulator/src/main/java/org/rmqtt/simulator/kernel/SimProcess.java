@@ -94,6 +94,23 @@ public final class SimProcess implements Environment, SessionLoops {
         return threads.stream().noneMatch(SimExecutor::isRunnable);
     }
 
+    /** Whether any of its threads is stalled. */
+    public boolean hasStalledThread() {
+        return threads.stream().anyMatch(SimExecutor::isStalled);
+    }
+
+    /** Whether its wall clock differs from the true time. */
+    public boolean isClockWrong() {
+        return clockOffsetMillis != 0;
+    }
+
+    /** Unwinds the calling thread of this process if the process has been killed. */
+    public void unwindIfKilled() {
+        if (!isAlive) {
+            throw new Killed();
+        }
+    }
+
     /** As SIGSTOP and SIGCONT. */
     public void setPaused(boolean paused) {
         isPaused = paused;
@@ -122,9 +139,7 @@ public final class SimProcess implements Environment, SessionLoops {
         if (isOwnThread) {
             scheduler.runUntil(() -> !isAlive || !isPaused, Long.MAX_VALUE);
         }
-        if (!isAlive) {
-            throw new Killed();
-        }
+        unwindIfKilled();
         return condition.getAsBoolean();
     }
 

@@ -22,6 +22,12 @@ public final class Coverage {
     /** A follower has caught up in several parts. */
     public static final String MULTI_PART_CATCH_UP = "[replica caught up in several parts]";
 
+    /** A node has died between two changes of its journal's directory. */
+    public static final String DEATH_IN_DIRECTORY_CHANGE = "[node died while changing the journal's directory]";
+
+    /** A publisher has received the reason code Quota exceeded. */
+    public static final String REFUSAL = "[message refused with 0x97]";
+
     private static final String CLIENT_PREFIX = "clientid=";
 
     private final Set<String> reached = new TreeSet<>();

@@ -1,10 +1,11 @@
 package org.rmqtt.simulator.world;
 
+import static org.rmqtt.simulator.kernel.Scheduler.NEVER;
+
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,11 +18,11 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
@@ -30,46 +31,75 @@ import org.rmqtt.api.packet.PubRel;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.SubAck;
 import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.simulator.kernel.Dice;
 
-/** An MQTT 3.1.1 client that keeps its side of the session as the specification says, and records its history. */
+/** An MQTT 3.1.1 or 5.0 client that keeps its side of the session as the specification says, and records its history. */
 public final class SimClient {
     /** Packet identifiers are few, so that they are soon used again. */
     private static final int PACKET_IDS = 40;
 
     private static final int WINDOW = 10;
-    private static final int SUBSCRIBE_ID = 65_000;
+
+    /** In seconds; longer than any run. */
+    private static final long LONG_SESSION_EXPIRY = 7200;
 
     private final SimCluster cluster;
     private final Dice dice;
     private final String id;
     private final boolean isClean;
     private final int latencyMicros;
-    private final Queue<Outgoing> backlog = new ArrayDeque<>();
+    private final Queue<Published> backlog = new ArrayDeque<>();
     private final Map<Integer, Outgoing> inFlight = new LinkedHashMap<>();
     private final Set<Integer> unreleased = new TreeSet<>();
-    private final List<Subscribe.Entry> subscriptions = new ArrayList<>();
+    private final ClientSubscriptions subscriptions;
     private final List<Delivery> deliveries = new ArrayList<>();
-    private final List<Published> acknowledged = new ArrayList<>();
+    private final List<Publication> publications = new ArrayList<>();
     private final Set<String> receivedTexts = new HashSet<>();
-    private final Map<String, Long> firstSentMillis = new HashMap<>();
     private final List<Visit> visits = new ArrayList<>();
     private QoS willQos;
     private int lastPacketId;
-    private boolean isSubscribed = true;
+    private MqttVersion version = MqttVersion.V3_1_1;
+    private int receiveMaximum;
+    private long sessionExpirySeconds = LONG_SESSION_EXPIRY;
+    private long willDelaySeconds;
     private boolean isDeaf;
     private Runnable onRepeatAcknowledged = () -> {};
-    private Consumer<Published> onAcknowledged = message -> {};
+    private Consumer<Publication> onAcknowledged = message -> {};
 
     /** Null while there is none. */
     private SimConnection connection;
 
-    /** A message of this client; {@code size} is the least size of its payload. */
-    public record Published(String topic, String text, QoS qos, boolean retain, int size) {}
+    /**
+     * A message of this client.
+     *
+     * @param size the least size of its payload, or {@link #EMPTY}
+     * @param expirySeconds its Message Expiry Interval, or {@link MessageProperties#NO_EXPIRY}
+     */
+    public record Published(String topic, String text, QoS qos, boolean retain, int size, long expirySeconds) {
+        /** The size of a message without a payload. */
+        public static final int EMPTY = -1;
+
+        /** A message that does not expire. */
+        public Published(String topic, String text, QoS qos, boolean retain, int size) {
+            this(topic, text, qos, retain, size, MessageProperties.NO_EXPIRY);
+        }
+
+        /** The size of its payload. */
+        public int length() {
+            return size == EMPTY ? 0 : Math.max(size, text.length());
+        }
+
+        /** The topic on which subscribers get it. */
+        public String deliveredTopic() {
+            return topic.startsWith("$delayed/") ? topic.split("/", 3)[2] : topic;
+        }
+    }
 
     /** A message that this client has passed to its application; {@code visit} indexes {@link #visits}. */
-    public record Delivery(String topic, String text, QoS qos, int packetId, int visit) {}
+    public record Delivery(
+            String topic, String text, QoS qos, int packetId, int visit, boolean dup, int length, long millis) {}
 
     /** One connection. */
     public static final class Visit {
@@ -80,6 +110,11 @@ public final class SimClient {
         private boolean isSessionPresent;
         private boolean isGraceful;
         private boolean metFullStorage;
+        private int session;
+        private long connAckMillis = NEVER;
+        private long endMillis = NEVER;
+        private long brokerEndMillis = NEVER;
+        private long disconnectReadMillis = NEVER;
 
         Visit(long node, long startMillis) {
             this.node = node;
@@ -116,6 +151,31 @@ public final class SimClient {
             return metFullStorage;
         }
 
+        /** See {@link SimClient#session}. */
+        public int session() {
+            return session;
+        }
+
+        /** When the CONNACK arrived, or {@code NEVER}. */
+        public long connAckMillis() {
+            return connAckMillis;
+        }
+
+        /** When either side first ended it, or {@code NEVER}. */
+        public long endMillis() {
+            return Math.min(endMillis, brokerEndMillis);
+        }
+
+        /** When the broker closed it or saw its end, or {@code NEVER}. */
+        public long brokerEndMillis() {
+            return brokerEndMillis;
+        }
+
+        /** When the broker read a DISCONNECT from it, or {@code NEVER}. */
+        public long disconnectReadMillis() {
+            return disconnectReadMillis;
+        }
+
         /** Whether the client has sent DISCONNECT. */
         public boolean isGraceful() {
             return isGraceful;
@@ -123,12 +183,13 @@ public final class SimClient {
     }
 
     private static final class Outgoing {
-        final Published message;
+        final Publication publication;
+        Published message;
         boolean isReleased;
-        boolean isRepeated;
 
-        Outgoing(Published message) {
-            this.message = message;
+        Outgoing(Publication publication) {
+            this.publication = publication;
+            this.message = publication.message();
         }
     }
 
@@ -136,6 +197,7 @@ public final class SimClient {
     public SimClient(SimCluster cluster, String id, boolean isClean) {
         this.cluster = cluster;
         this.dice = cluster.scheduler().dice().split();
+        this.subscriptions = new ClientSubscriptions(cluster.scheduler());
         this.id = id;
         this.isClean = isClean;
         this.latencyMicros = dice.oneIn(3) ? dice.between(5000, 60_000) : dice.between(100, 2000);
@@ -147,13 +209,52 @@ public final class SimClient {
         return this;
     }
 
+    /** It speaks MQTT 5.0, and accepts so many unacknowledged messages. */
+    public SimClient withMqtt5(int newReceiveMaximum) {
+        version = MqttVersion.V5;
+        receiveMaximum = newReceiveMaximum;
+        return this;
+    }
+
+    /** Its session expires within a run. Needs MQTT 5.0. */
+    public SimClient withSessionExpiry(long seconds) {
+        sessionExpirySeconds = seconds;
+        return this;
+    }
+
+    /** Sets the Will Delay Interval. Needs MQTT 5.0. */
+    public SimClient withWillDelay(long seconds) {
+        willDelaySeconds = seconds;
+        return this;
+    }
+
+    /** Whether it speaks MQTT 5.0. */
+    public boolean isMqtt5() {
+        return version == MqttVersion.V5;
+    }
+
+    /** Whether its session must outlive the run. */
+    public boolean isDurable() {
+        return !isClean && sessionExpirySeconds == LONG_SESSION_EXPIRY;
+    }
+
+    /** How long its session outlives a connection. */
+    public long sessionExpiryMillis() {
+        return isClean ? 0 : 1000 * sessionExpirySeconds;
+    }
+
+    /** The Will Delay Interval. */
+    public long willDelayMillis() {
+        return 1000 * willDelaySeconds;
+    }
+
     /** Sets what runs when a QoS 2 message is acknowledged that the client has had to send again. */
     public void onRepeatAcknowledged(Runnable action) {
         onRepeatAcknowledged = action;
     }
 
     /** Sets who is told of each PUBACK and first PUBREC. */
-    public void onAcknowledged(Consumer<Published> listener) {
+    public void onAcknowledged(Consumer<Publication> listener) {
         onAcknowledged = listener;
     }
 
@@ -190,6 +291,7 @@ public final class SimClient {
 
     /** The same with a given loop. */
     public void connect(SimNode node, int loop) {
+        forgetConnection();
         connection = node.accept(this, loop);
         isDeaf = false;
         if (connection != null) {
@@ -197,22 +299,45 @@ public final class SimClient {
                     ? null
                     : new Will(
                             "will/" + id,
-                            payload(willText(visits.size()), 0),
+                            willText(visits.size()).getBytes(StandardCharsets.UTF_8),
                             willQos,
                             false,
-                            0,
+                            willDelaySeconds,
                             MessageProperties.NONE);
-            visits.add(new Visit(node.id(), cluster.scheduler().millis()));
+            Visit visit = new Visit(node.id(), now());
+            visits.add(visit);
+            connection.whenEnded(() -> visit.brokerEndMillis = now());
             noteStorage();
-            write(new Connect(MqttVersion.V3_1_1, id, isClean, 0, null, null, will, PropertySet.NONE));
+            write(new Connect(version, id, isClean, 0, null, null, will, connectProperties()));
+        }
+    }
+
+    private PropertySet connectProperties() {
+        return isMqtt5()
+                ? PropertySet.builder()
+                        .set(Property.SESSION_EXPIRY_INTERVAL, sessionExpiryMillis() / 1000)
+                        .set(Property.RECEIVE_MAXIMUM, receiveMaximum)
+                        .build()
+                : PropertySet.NONE;
+    }
+
+    private long now() {
+        return cluster.scheduler().millis();
+    }
+
+    private void forgetConnection() {
+        if (connection != null) {
+            visit().endMillis = now();
+            connection = null;
         }
     }
 
     /** Sends DISCONNECT, and closes the socket. */
     public void disconnect() {
         if (connection != null) {
-            visit().isGraceful = true;
-            write(new Disconnect(ReasonCode.SUCCESS));
+            Visit visit = visit();
+            visit.isGraceful = true;
+            write(new Disconnect(ReasonCode.SUCCESS), () -> visit.disconnectReadMillis = now());
             close();
         }
     }
@@ -221,7 +346,7 @@ public final class SimClient {
     public void close() {
         if (connection != null) {
             connection.shutDown();
-            connection = null;
+            forgetConnection();
         }
     }
 
@@ -229,7 +354,7 @@ public final class SimClient {
     public void drop(boolean isNoticed) {
         if (connection != null) {
             connection.breakPath(isNoticed);
-            connection = null;
+            forgetConnection();
         }
     }
 
@@ -240,20 +365,27 @@ public final class SimClient {
 
     /** Unacknowledged messages will be sent again with another topic, which violates the protocol. */
     public void changeInFlightTopics(String topic) {
-        inFlight.replaceAll((packetId, sent) -> {
+        inFlight.values().stream().filter(sent -> !sent.isReleased).forEach(sent -> {
             Published old = sent.message;
-            return sent.isReleased
-                    ? sent
-                    : new Outgoing(new Published(topic, old.text(), old.qos(), old.retain(), old.size()));
+            sent.message = new Published(topic, old.text(), old.qos(), old.retain(), old.size());
         });
     }
 
     /** Subscribes now, or when it is connected, and again whenever its session is not present. */
     public void subscribe(String filter, QoS qos) {
-        subscriptions.add(new Subscribe.Entry(filter, SubscriptionOptions.of(qos)));
-        isSubscribed = false;
+        subscriptions.add(filter, qos);
+        requestSubscriptions();
+    }
+
+    /** Unsubscribes, and repeats that on its next connection if there is no answer. Only while it {@link #isQuiet}. */
+    public void unsubscribe(String filter) {
+        subscriptions.remove(filter);
+        requestSubscriptions();
+    }
+
+    private void requestSubscriptions() {
         if (isConnected()) {
-            write(new Subscribe(SUBSCRIBE_ID, List.copyOf(subscriptions), PropertySet.NONE));
+            subscriptions.nextRequest().ifPresent(this::write);
         }
     }
 
@@ -264,39 +396,39 @@ public final class SimClient {
 
     /** The same for any message. */
     public void publish(Published message) {
-        backlog.add(new Outgoing(message));
+        backlog.add(message);
         pump();
     }
 
     private void pump() {
         while (isConnected() && !backlog.isEmpty() && inFlight.size() < WINDOW) {
-            Outgoing next = backlog.remove();
-            firstSentMillis.put(next.message.text(), cluster.scheduler().millis());
+            Outgoing next = new Outgoing(new Publication(this, backlog.remove(), now()));
+            publications.add(next.publication);
             if (next.message.qos() == QoS.AT_MOST_ONCE) {
-                write(packet(0, next.message, false));
+                transmit(0, next, false);
                 continue;
             }
             do {
                 lastPacketId = lastPacketId % PACKET_IDS + 1;
             } while (inFlight.containsKey(lastPacketId));
             inFlight.put(lastPacketId, next);
-            write(packet(lastPacketId, next.message, false));
+            transmit(lastPacketId, next, false);
         }
     }
 
-    private static Publish packet(int packetId, Published message, boolean dup) {
-        return new Publish(
+    private void transmit(int packetId, Outgoing outgoing, boolean dup) {
+        Published message = outgoing.message;
+        Publish packet = new Publish(
                 message.topic(),
-                payload(message.text(), message.size()),
+                Arrays.copyOf(message.text().getBytes(StandardCharsets.UTF_8), message.length()),
                 message.qos(),
                 message.retain(),
                 dup,
                 packetId,
-                MessageProperties.NONE);
-    }
-
-    private static byte[] payload(String text, int size) {
-        return Arrays.copyOf(text.getBytes(StandardCharsets.UTF_8), Math.max(size, text.length()));
+                message.expirySeconds() == MessageProperties.NO_EXPIRY
+                        ? MessageProperties.NONE
+                        : MessageProperties.NONE.withExpiry(message.expirySeconds()));
+        write(packet, () -> outgoing.publication.onRead(now()));
     }
 
     /** The text of a payload, without its padding. */
@@ -309,8 +441,12 @@ public final class SimClient {
     }
 
     private void write(MqttPacket packet) {
+        write(packet, () -> {});
+    }
+
+    private void write(MqttPacket packet, Runnable whenRead) {
         note(" -> ", packet);
-        connection.write(packet);
+        connection.write(packet, whenRead);
     }
 
     private void note(String direction, MqttPacket packet) {
@@ -329,7 +465,7 @@ public final class SimClient {
     void onClosed(SimConnection closed) {
         if (closed == connection) {
             cluster.note(id + " is disconnected by node" + visit().node);
-            connection = null;
+            forgetConnection();
         }
     }
 
@@ -345,23 +481,14 @@ public final class SimClient {
         } else if (packet instanceof Publish publish) {
             onPublish(publish);
         } else if (packet instanceof SubAck ack) {
-            isSubscribed = ack.reasons().stream().noneMatch(ReasonCode::isError);
-            if (!isSubscribed) {
-                close();
-            }
+            onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
+        } else if (packet instanceof UnsubAck ack) {
+            onSubscriptionAnswer(ack.reasons(), subscriptions::onUnsubAck);
         } else if (packet instanceof PubAck ack) {
-            acknowledge(expected(ack.packetId(), QoS.AT_LEAST_ONCE).message);
+            onAnswer(expected(ack.packetId(), QoS.AT_LEAST_ONCE).publication, ack.reason());
             inFlight.remove(ack.packetId());
         } else if (packet instanceof PubRec rec) {
-            Outgoing sent = expected(rec.packetId(), QoS.EXACTLY_ONCE);
-            if (!sent.isReleased) {
-                sent.isReleased = true;
-                acknowledge(sent.message);
-                if (sent.isRepeated) {
-                    onRepeatAcknowledged.run();
-                }
-            }
-            write(new PubRel(rec.packetId()));
+            onPubRec(rec);
         } else if (packet instanceof PubComp comp) {
             inFlight.computeIfPresent(comp.packetId(), (packetId, sent) -> sent.isReleased ? null : sent);
         } else if (packet instanceof PubRel rel) {
@@ -371,9 +498,42 @@ public final class SimClient {
         pump();
     }
 
-    private void acknowledge(Published message) {
-        acknowledged.add(message);
-        onAcknowledged.accept(message);
+    /** After a refusal it tries again on a new connection. */
+    private void onSubscriptionAnswer(List<ReasonCode> reasons, Runnable onSuccess) {
+        if (reasons.stream().anyMatch(ReasonCode::isError)) {
+            close();
+        } else {
+            onSuccess.run();
+        }
+    }
+
+    private void onPubRec(PubRec rec) {
+        Outgoing sent = expected(rec.packetId(), QoS.EXACTLY_ONCE);
+        if (!sent.isReleased) {
+            onAnswer(sent.publication, rec.reason());
+            if (sent.publication.isRefused()) {
+                inFlight.remove(rec.packetId());
+                return;
+            }
+            sent.isReleased = true;
+            if (sent.publication.isRetransmitted()) {
+                onRepeatAcknowledged.run();
+            }
+        }
+        write(new PubRel(rec.packetId()));
+    }
+
+    /** Only a broker at a limit may refuse a message. */
+    private void onAnswer(Publication publication, ReasonCode reason) {
+        if (!reason.isError()) {
+            publication.onAcknowledged(visit().node, now());
+            onAcknowledged.accept(publication);
+        } else if (isMqtt5() && reason == ReasonCode.QUOTA_EXCEEDED) {
+            publication.onRefused();
+            cluster.coverage().add(Coverage.REFUSAL);
+        } else {
+            throw new AssertionError("protocol: a message of " + id + " was refused with " + reason);
+        }
     }
 
     private Outgoing expected(int packetId, QoS qos) {
@@ -391,6 +551,7 @@ public final class SimClient {
 
     private void onConnAck(ConnAck connAck) {
         visit().reason = connAck.reason();
+        visit().connAckMillis = now();
         if (connAck.reason() != ReasonCode.SUCCESS) {
             close();
             return;
@@ -401,14 +562,20 @@ public final class SimClient {
         if (!connAck.sessionPresent()) {
             unreleased.clear();
             inFlight.clear();
-            isSubscribed = subscriptions.isEmpty();
+            subscriptions.onSessionGone();
+        } else if (!isDurable() && visits.size() > 1 && !visits.get(visits.size() - 2).isAccepted) {
+            subscriptions.onSessionUncertain();
         }
-        if (!isSubscribed) {
-            write(new Subscribe(SUBSCRIBE_ID, List.copyOf(subscriptions), PropertySet.NONE));
-        }
-        inFlight.values().forEach(sent -> sent.isRepeated = true);
-        inFlight.forEach((packetId, sent) ->
-                write(sent.isReleased ? new PubRel(packetId) : packet(packetId, sent.message, true)));
+        visit().session = session();
+        requestSubscriptions();
+        inFlight.forEach((packetId, sent) -> {
+            if (sent.isReleased) {
+                write(new PubRel(packetId));
+            } else {
+                sent.publication.onRetransmitted();
+                transmit(packetId, sent, true);
+            }
+        });
     }
 
     private void onPublish(Publish publish) {
@@ -421,7 +588,15 @@ public final class SimClient {
         cluster.scheduler().trace(text.hashCode() * 31L + packetId);
         if (publish.qos() != QoS.EXACTLY_ONCE || unreleased.add(packetId)) {
             receivedTexts.add(text);
-            deliveries.add(new Delivery(publish.topic(), text, publish.qos(), packetId, visits.size() - 1));
+            deliveries.add(new Delivery(
+                    publish.topic(),
+                    text,
+                    publish.qos(),
+                    packetId,
+                    visits.size() - 1,
+                    publish.dup(),
+                    publish.payload().length,
+                    now()));
         }
         if (publish.qos() != QoS.AT_MOST_ONCE) {
             write(publish.qos() == QoS.EXACTLY_ONCE ? new PubRec(packetId) : new PubAck(packetId));
@@ -451,7 +626,11 @@ public final class SimClient {
 
     /** Whether it is connected, subscribed, and awaits nothing. */
     public boolean isQuiet() {
-        return isConnected() && isSubscribed && backlog.isEmpty() && inFlight.isEmpty() && unreleased.isEmpty();
+        return isConnected()
+                && subscriptions.isSettled()
+                && backlog.isEmpty()
+                && inFlight.isEmpty()
+                && unreleased.isEmpty();
     }
 
     /** What keeps it from being quiet. */
@@ -460,7 +639,7 @@ public final class SimClient {
                 .formatted(
                         id,
                         isConnected(),
-                        isSubscribed,
+                        subscriptions.isSettled(),
                         backlog.size(),
                         inFlight.values().stream()
                                 .map(sent -> sent.message.text())
@@ -470,7 +649,17 @@ public final class SimClient {
 
     /** Its subscriptions. */
     public List<Subscribe.Entry> subscriptions() {
-        return subscriptions;
+        return subscriptions.wanted();
+    }
+
+    /** All subscriptions that it has ever requested. */
+    public List<SubscriptionPeriod> subscriptionHistory() {
+        return subscriptions.history();
+    }
+
+    /** Numbers its sessions: increases whenever the broker has started a new one, or may have. */
+    public int session() {
+        return subscriptions.session();
     }
 
     /** What it has received, in order. */
@@ -488,14 +677,17 @@ public final class SimClient {
         return receivedTexts.contains(text);
     }
 
-    /** When it first sent one of its messages. */
-    public long firstSentMillis(Published message) {
-        return firstSentMillis.get(message.text());
+    /** All messages that it has sent, in order. */
+    public List<Publication> publications() {
+        return publications;
     }
 
     /** Its messages that the broker has acknowledged. */
     public List<Published> acknowledged() {
-        return acknowledged;
+        return publications.stream()
+                .filter(Publication::isAcknowledged)
+                .map(Publication::message)
+                .toList();
     }
 
     /** All its connections, in order. */

@@ -24,7 +24,7 @@ import org.rmqtt.simulator.kernel.SimProcess;
 
 /** A client's connection, as the core sees it. It carries packets, not bytes. */
 final class SimConnection implements Connection {
-    /** Queues have room for everything that a run publishes, and nothing expires. */
+    /** Queues have room for everything that a run publishes, and only messages with an expiry interval expire. */
     private static final ConnectionInfo INFO = new ConnectionInfo(
             "tcp.simulated",
             new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
@@ -44,13 +44,16 @@ final class SimConnection implements Connection {
     private final Pipe toClient;
 
     /** Packets that have arrived; an empty one is the end of the stream. */
-    private final Queue<Optional<MqttPacket>> unread = new ArrayDeque<>();
+    private final Queue<Optional<Incoming>> unread = new ArrayDeque<>();
 
     private SimLoop loop;
     private ConnectionHandler handler;
     private boolean isPaused;
     private boolean isMoving;
     private boolean isClosed;
+    private Runnable onEnded = () -> {};
+
+    private record Incoming(MqttPacket packet, Runnable whenRead) {}
 
     SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
         this.client = client;
@@ -71,8 +74,13 @@ final class SimConnection implements Connection {
 
     // ---- the client's side
 
-    void write(MqttPacket packet) {
-        arrive(Optional.of(packet));
+    /** Sets what runs when the broker closes the connection, or sees its end. */
+    void whenEnded(Runnable action) {
+        onEnded = action;
+    }
+
+    void write(MqttPacket packet, Runnable whenRead) {
+        arrive(Optional.of(new Incoming(packet, whenRead)));
     }
 
     /** The client closes its socket; what it has written arrives first. */
@@ -90,7 +98,7 @@ final class SimConnection implements Connection {
         }
     }
 
-    private void arrive(Optional<MqttPacket> packet) {
+    private void arrive(Optional<Incoming> packet) {
         toBroker.send(() -> {
             unread.add(packet);
             loop.input(this::read);
@@ -103,11 +111,13 @@ final class SimConnection implements Connection {
             if (isPaused) {
                 return;
             }
-            Optional<MqttPacket> next = unread.remove();
+            Optional<Incoming> next = unread.remove();
             if (next.isPresent()) {
-                handler.onPacket(next.get());
+                next.get().whenRead().run();
+                handler.onPacket(next.get().packet());
             } else {
                 isClosed = true;
+                onEnded.run();
                 handler.onClosed(null);
             }
         }
@@ -200,6 +210,7 @@ final class SimConnection implements Connection {
         if (!isClosed) {
             Optional.ofNullable(last).ifPresent(this::send);
             isClosed = true;
+            onEnded.run();
             toClient.send(() -> client.onClosed(this));
             loop.execute(() -> handler.onClosed(null));
         }

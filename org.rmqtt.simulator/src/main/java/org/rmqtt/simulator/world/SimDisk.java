@@ -22,7 +22,7 @@ import org.rmqtt.simulator.kernel.SimProcess;
 
 /**
  * The disk of a node; it outlives the node's processes. An fsync takes time, and a power loss leaves any part of what was not synced
- * by then. File names are durable at once: the journal's own tests cover those.
+ * by then. The same holds for file names, which need an fsync of the directory.
  */
 public final class SimDisk {
     private static final long CAPACITY = 1L << 30;
@@ -31,9 +31,14 @@ public final class SimDisk {
     private final Dice dice;
     private final Coverage coverage;
     private final Map<String, SimFile> files = new TreeMap<>();
+    private final Map<String, SimFile> durableFiles = new TreeMap<>();
+    private final Deque<NameChange> unsyncedNames = new ArrayDeque<>();
     private final int syncMicros;
     private int slowMillis;
     private boolean isFull;
+    private int syncFailurePercent;
+    private int directoryCallsUntilDeath;
+    private Runnable death = () -> {};
     private long syncingUntil;
     private Consumer<byte[]> onDurable = bytes -> {};
 
@@ -49,6 +54,26 @@ public final class SimDisk {
         Change(int position, byte[] bytes) {
             this.position = position;
             this.bytes = bytes;
+        }
+    }
+
+    /** An atomic change of the directory. It removes one name and gives a file another; either may be null. */
+    private final class NameChange {
+        final String removed;
+        final String added;
+        final SimFile file;
+        final long issuedAt = scheduler.block(0);
+        long durableAt = Long.MAX_VALUE;
+
+        NameChange(String removed, String added, SimFile file) {
+            this.removed = removed;
+            this.added = added;
+            this.file = file;
+        }
+
+        void applyTo(Map<String, SimFile> directory) {
+            Optional.ofNullable(removed).ifPresent(directory::remove);
+            Optional.ofNullable(added).ifPresent(name -> directory.put(name, file));
         }
     }
 
@@ -87,24 +112,67 @@ public final class SimDisk {
         isFull = full;
     }
 
-    /** Whether it is neither slow nor full. */
-    public boolean isHealthy() {
-        return slowMillis == 0 && !isFull;
+    /** So many percent of the fsyncs fail. As on Linux, the data of a failed one stays in the cache and is never written. */
+    public void setSyncFailures(int percent) {
+        syncFailurePercent = percent;
     }
 
-    /** Sets who sees the bytes of each write when they have become durable. */
+    /** Runs an action that ends the process just before its n-th next change or fsync of the directory; 0 cancels that. */
+    public void dieAtDirectoryCall(int count, Runnable action) {
+        directoryCallsUntilDeath = count;
+        death = action;
+    }
+
+    /** Whether it is neither slow, full nor failing. */
+    public boolean isHealthy() {
+        return slowMillis == 0 && !isFull && syncFailurePercent == 0;
+    }
+
+    /** Sets who sees the bytes of each write when they and the name of their file have become durable. */
     public void onDurable(Consumer<byte[]> listener) {
         onDurable = listener;
     }
 
     /** Brings what is durable up to the present time. */
     public void settle() {
-        files.values().forEach(file -> file.settle(scheduler.now()));
+        settle(scheduler.now());
+    }
+
+    private void settle(long time) {
+        durableFiles.values().forEach(file -> file.settle(time));
+        files.values().forEach(file -> file.settle(time));
+        while (!unsyncedNames.isEmpty() && unsyncedNames.peek().durableAt <= time) {
+            NameChange change = unsyncedNames.remove();
+            change.applyTo(durableFiles);
+            Optional.ofNullable(change.file).ifPresent(SimFile::onNameDurable);
+        }
+    }
+
+    /** Completes the fsyncs that are still running: a thread that does not model blocking has seen their results. */
+    private void finishRunningSyncs() {
+        settle(Long.MAX_VALUE - 1);
+    }
+
+    /** Blocks for an fsync; returns when it is done, or -1 if it is instant. */
+    private long sync() {
+        long nanos = 1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
+        long done = scheduler.block(nanos);
+        syncingUntil = Math.max(syncingUntil, done);
+        if (done < 0) {
+            finishRunningSyncs();
+        }
+        return done;
+    }
+
+    private boolean syncFails() {
+        return syncFailurePercent > 0 && dice.below(100) < syncFailurePercent;
     }
 
     /** Removes all files. */
     public void wipe() {
         files.clear();
+        durableFiles.clear();
+        unsyncedNames.clear();
     }
 
     /** How a disk that is not in use goes bad. */
@@ -145,7 +213,7 @@ public final class SimDisk {
     }
 
     private void writeBack() {
-        files.values().forEach(file -> file.settle(Long.MAX_VALUE));
+        settle(Long.MAX_VALUE);
     }
 
     private void damage(Rot how) {
@@ -176,13 +244,14 @@ public final class SimDisk {
 
     /** Replaces all files by a {@link #snapshot}. */
     public void restore(Map<String, byte[]> snapshot) {
-        files.clear();
+        wipe();
         snapshot.forEach((name, bytes) -> {
             SimFile file = new SimFile();
             file.cached.apply(new Change(0, bytes));
             file.durable.apply(new Change(0, bytes));
-            onDurable.accept(bytes);
+            file.onNameDurable();
             files.put(name, file);
+            durableFiles.put(name, file);
         });
     }
 
@@ -193,8 +262,14 @@ public final class SimDisk {
 
     /** The power goes: of each change that is not durable, all, none or a part remains. */
     public void losePower() {
+        settle();
+        unsyncedNames.stream()
+                .filter(change -> change.issuedAt <= scheduler.now() && dice.oneIn(2))
+                .forEach(change -> change.applyTo(durableFiles));
+        unsyncedNames.clear();
+        files.clear();
+        files.putAll(durableFiles);
         for (SimFile file : files.values()) {
-            file.settle(scheduler.now());
             file.unsynced.removeIf(change -> change.issuedAt > scheduler.now());
             for (Change change : file.unsynced) {
                 if (dice.oneIn(3)) {
@@ -205,7 +280,7 @@ public final class SimDisk {
                 }
             }
             file.unsynced.clear();
-            onDurable.accept(file.durable.array);
+            file.onNameDurable();
             file.cached.array = file.durable.array.clone();
             file.cached.size = file.durable.size;
         }
@@ -214,7 +289,7 @@ public final class SimDisk {
     /** The real journal on this disk, with its threads in a process. */
     public DiskJournal openJournal(SimProcess process, long quotaBytes, long segmentBytes) {
         return new DiskJournal(
-                Directory::new,
+                () -> new Directory(process),
                 process.maxHeapBytes() / 16,
                 quotaBytes,
                 segmentBytes,
@@ -224,8 +299,8 @@ public final class SimDisk {
     /** The journal records that are durable now, oldest first. Reads a copy of the files. */
     public List<byte[]> durableRecords() {
         SimDisk copy = new SimDisk(scheduler, new Coverage());
-        files.forEach((name, file) -> {
-            file.settle(scheduler.now());
+        settle();
+        durableFiles.forEach((name, file) -> {
             SimFile twin = copy.new SimFile();
             twin.change(new Change(0, Arrays.copyOf(file.durable.array, file.durable.size)));
             copy.files.put(name, twin);
@@ -246,12 +321,20 @@ public final class SimDisk {
         final Bytes cached = new Bytes();
         final Bytes durable = new Bytes();
         final Deque<Change> unsynced = new ArrayDeque<>();
+        boolean hasDurableName;
+
+        void onNameDurable() {
+            hasDurableName = true;
+            onDurable.accept(durable.array);
+        }
 
         void settle(long time) {
             while (!unsynced.isEmpty() && unsynced.peek().durableAt <= time) {
                 Change change = unsynced.remove();
                 durable.apply(change);
-                Optional.ofNullable(change.bytes).ifPresent(onDurable);
+                if (hasDurableName && change.bytes != null) {
+                    onDurable.accept(change.bytes);
+                }
             }
         }
 
@@ -292,16 +375,14 @@ public final class SimDisk {
         }
 
         @Override
-        public void force() {
-            long nanos =
-                    1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
-            long done = scheduler.block(nanos);
-            syncingUntil = Math.max(syncingUntil, done);
-            unsynced.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
-            if (done < 0) {
-                // this thread has seen the writes whose fsync is still running, and builds on them
-                files.values().forEach(file -> file.settle(Long.MAX_VALUE - 1));
+        public void force() throws IOException {
+            long done = sync();
+            if (syncFails()) {
+                unsynced.removeIf(
+                        change -> change.durableAt == Long.MAX_VALUE && change.bytes != null && dice.oneIn(2));
+                throw new IOException("Input/output error");
             }
+            unsynced.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
             settle(scheduler.now());
         }
 
@@ -312,6 +393,30 @@ public final class SimDisk {
     }
 
     private final class Directory implements Folder {
+        private final SimProcess process;
+
+        Directory(SimProcess process) {
+            this.process = process;
+        }
+
+        private void dieIfDue() {
+            if (directoryCallsUntilDeath > 0 && --directoryCallsUntilDeath == 0) {
+                coverage.add(Coverage.DEATH_IN_DIRECTORY_CHANGE);
+                death.run();
+                process.unwindIfKilled();
+            }
+        }
+
+        private void change(String removed, String added, SimFile file) {
+            if (scheduler.block(0) < 0) {
+                finishRunningSyncs();
+            }
+            dieIfDue();
+            NameChange change = new NameChange(removed, added, file);
+            change.applyTo(files);
+            unsyncedNames.add(change);
+        }
+
         @Override
         public List<String> names() {
             return List.copyOf(files.keySet());
@@ -324,7 +429,7 @@ public final class SimDisk {
 
         @Override
         public StoredFile create(String name) {
-            files.put(name, new SimFile());
+            change(null, name, new SimFile());
             return files.get(name);
         }
 
@@ -333,18 +438,23 @@ public final class SimDisk {
             if (to.endsWith(".segment")) {
                 coverage.add(Coverage.COMPACTION);
             }
-            files.put(to, files.remove(from));
+            change(from, to, files.get(from));
         }
 
         @Override
         public void delete(String name) {
-            files.values().forEach(file -> file.settle(Long.MAX_VALUE - 1));
-            files.remove(name);
+            change(name, null, null);
         }
 
         @Override
-        public void force() {
-            // names are durable at once
+        public void force() throws IOException {
+            dieIfDue();
+            long done = sync();
+            if (syncFails()) {
+                throw new IOException("Input/output error");
+            }
+            unsyncedNames.forEach(change -> change.durableAt = Math.min(change.durableAt, done));
+            settle();
         }
 
         @Override

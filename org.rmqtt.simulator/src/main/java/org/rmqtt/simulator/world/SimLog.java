@@ -11,7 +11,9 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -44,6 +46,10 @@ public final class SimLog {
     private final SimNetwork network;
     private final List<Long> members;
     private List<Long> voters;
+
+    /** Nodes that an operator has removed from the cluster. */
+    private final Set<Long> removed = new TreeSet<>();
+
     private final List<Batch> committed = new ArrayList<>();
 
     /** Entries that the leader has appended; the next leader commits some of them. */
@@ -100,6 +106,26 @@ public final class SimLog {
         voters = members.subList(0, count);
     }
 
+    /** Removes a node from the configuration, unless that has no quorum or fewer than two nodes would remain. */
+    public void removeMember(long nodeId) {
+        if (hasQuorum() && members.size() - removed.size() > 2) {
+            commit();
+            removed.add(nodeId);
+        }
+    }
+
+    /** Adds a node that was removed. */
+    public void addMember(long nodeId) {
+        if (removed.remove(nodeId)) {
+            servers.values().forEach(server -> server.heardFrom.put(nodeId, scheduler.millis()));
+        }
+    }
+
+    /** Whether a node's log server follows a leader that can commit. */
+    public boolean isInContact(long nodeId) {
+        return hasQuorum() && servers.containsKey(nodeId) && talk(leader, servers.get(nodeId));
+    }
+
     /** The node that leads, or 0. */
     public long leader() {
         return leader == null ? 0 : leader.id;
@@ -119,16 +145,21 @@ public final class SimLog {
     }
 
     private boolean talk(Server one, Server other) {
-        return one.isUp() && other.isUp() && network.isLogOpen(one.id, other.id) && network.isLogOpen(other.id, one.id);
+        return one.isUp()
+                && other.isUp()
+                && !removed.contains(one.id)
+                && !removed.contains(other.id)
+                && network.isLogOpen(one.id, other.id)
+                && network.isLogOpen(other.id, one.id);
     }
 
     private boolean isMajority(Predicate<Server> which) {
         return servers.values().stream()
-                                .filter(server -> voters.contains(server.id))
+                                .filter(server -> voters.contains(server.id) && !removed.contains(server.id))
                                 .filter(which)
                                 .count()
                         * 2
-                > voters.size();
+                > voters.stream().filter(id -> !removed.contains(id)).count();
     }
 
     private boolean hasQuorum() {
@@ -322,7 +353,7 @@ public final class SimLog {
             inFlight = batch;
             sentMillis = scheduler.millis();
             scheduler.after(network.latency(), () -> {
-                if (target == leader && network.isLogOpen(id, target.id) && target.isUp()) {
+                if (target == leader && !removed.contains(id) && network.isLogOpen(id, target.id) && target.isUp()) {
                     batch.takenMillis = target.machine.stampMillis();
                     uncommitted.add(batch);
                     scheduler.after(2 * network.latency() + Scheduler.MILLIS, SimLog.this::commit);
@@ -395,6 +426,7 @@ public final class SimLog {
             if (leadsSince >= 0) {
                 heardFrom.forEach((node, millis) -> silent.put(node, now - millis));
                 silent.remove(id);
+                removed.forEach(silent::remove);
             }
             return new LogStatus(
                     "simulated",
@@ -404,6 +436,7 @@ public final class SimLog {
                     term,
                     leadsSince < 0 ? -1 : now - leadsSince,
                     members.stream()
+                            .filter(member -> !removed.contains(member))
                             .map(member -> new LogStatus.Member(member, "", voters.contains(member)))
                             .toList(),
                     silent,

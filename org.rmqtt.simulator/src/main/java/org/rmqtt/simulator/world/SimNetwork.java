@@ -95,6 +95,16 @@ public final class SimNetwork {
         return isOpen(one, other) && isOpen(other, one);
     }
 
+    /** Whether two nodes have working connections to each other, and neither port is cut between them. */
+    public boolean isConnected(long one, long other) {
+        return isConnectedTo(one, other) && isConnectedTo(other, one);
+    }
+
+    private boolean isConnectedTo(long from, long to) {
+        Link link = ports.containsKey(from) ? ports.get(from).links.get(to) : null;
+        return link != null && link.peer != null && !link.peer.isClosed && isOpen(from, to) && isLogOpen(from, to);
+    }
+
     Port open(long nodeId, SimProcess process) {
         Port port = new Port(nodeId, process);
         ports.put(nodeId, port);

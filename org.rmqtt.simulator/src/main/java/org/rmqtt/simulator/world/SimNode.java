@@ -24,6 +24,7 @@ public final class SimNode {
     private final SimDisk disk;
     private final Dice dice;
     private int starts;
+    private Runnable beforeEnd = () -> {};
 
     /** When the node last had its storage plug-in stopped, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
@@ -89,7 +90,7 @@ public final class SimNode {
                 broker.journal().use(journal);
                 noteStorageBack();
             } catch (IOException e) {
-                // only a full disk does that; a supervisor would start the process again
+                // only a full or failing disk does that; a supervisor would start the process again
                 cluster.scheduler().after(0, this::failToStart);
                 process.await(new CompletableFuture<>(), Long.MAX_VALUE);
             }
@@ -147,6 +148,7 @@ public final class SimNode {
 
         void end(boolean isNoticed) {
             if (life == this) {
+                beforeEnd.run();
                 life = null;
                 noteStorageBack();
                 process.kill();
@@ -192,6 +194,22 @@ public final class SimNode {
     /** Whether it accepts connections, and no operator's action is running. */
     public boolean isReady() {
         return life != null && life.listens && !life.isChanging;
+    }
+
+    /** Whether it is ready and part of its cluster, and nothing slows it down. */
+    public boolean isHealthy() {
+        return isReady()
+                && life.process.isRunning()
+                && !life.process.hasStalledThread()
+                && disk.isHealthy()
+                && !isStorageFull()
+                && (cluster.settings().isStandalone()
+                        || life.broker.cluster().isMember() && cluster.log().isInContact(id));
+    }
+
+    /** Sets what runs just before a process ends. */
+    public void beforeProcessEnds(Runnable action) {
+        beforeEnd = action;
     }
 
     /** Starts a process unless one is running. */

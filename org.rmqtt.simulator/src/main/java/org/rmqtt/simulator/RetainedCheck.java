@@ -1,0 +1,119 @@
+package org.rmqtt.simulator;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.Timeline.Event;
+import org.rmqtt.simulator.world.Publication;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/** Checks retained messages: all nodes agree, and no acknowledged message or deletion is newer than what a topic has. */
+final class RetainedCheck {
+    static final String PREFIX = "retained/";
+    static final int TOPICS = 3;
+
+    private static final long REPLAY_MILLIS = 10_000;
+
+    private final SimCluster cluster;
+    private final List<SimClient> clients;
+    private final Timeline timeline;
+
+    RetainedCheck(SimCluster cluster, List<SimClient> clients, Timeline timeline) {
+        this.cluster = cluster;
+        this.clients = clients;
+        this.timeline = timeline;
+    }
+
+    /** What is wrong now; all nodes must be ready. */
+    Optional<String> problem() {
+        List<Map<String, String>> values =
+                cluster.nodes().stream().map(RetainedCheck::valuesOf).distinct().toList();
+        if (values.size() > 1 && !timeline.has(Event.RETAINED_REFUSAL, Timeline.ANY_NODE, 0, timeline.now())) {
+            return Optional.of("retained: the nodes disagree: " + values);
+        }
+        return values.stream().flatMap(each -> outdated(each).stream()).findFirst();
+    }
+
+    /** Subscribes on a node, and compares what arrives with what the node lists. */
+    void verifyReplay(SimNode node) {
+        Map<String, String> expected = valuesOf(node);
+        Map<String, String> received = new TreeMap<>();
+        SimClient reader = new SimClient(cluster, "reader", true);
+        reader.subscribe(PREFIX + "#", QoS.AT_LEAST_ONCE);
+        reader.connect(node);
+        cluster.scheduler()
+                .runUntil(() -> reader.isQuiet() && reader.deliveries().size() >= expected.size(), REPLAY_MILLIS);
+        reader.deliveries().forEach(each -> received.put(each.topic(), each.text()));
+        if (!received.equals(expected)) {
+            throw new AssertionError("retained replay: a new subscriber got " + received + " instead of " + expected);
+        }
+        reader.disconnect();
+    }
+
+    private static Map<String, String> valuesOf(SimNode node) {
+        Map<String, String> values = new TreeMap<>();
+        node.broker()
+                .runtime()
+                .retained(PREFIX + "#", 0, 2 * TOPICS)
+                .forEach(message -> values.put(message.topic(), SimClient.text(message.payload())));
+        return values;
+    }
+
+    private Optional<String> outdated(Map<String, String> values) {
+        for (int i = 0; i < TOPICS; i++) {
+            String topic = PREFIX + i;
+            String value = values.getOrDefault(topic, "");
+            List<Publication> writes = clients.stream()
+                    .flatMap(client -> client.publications().stream())
+                    .filter(sent -> sent.message().topic().equals(topic))
+                    .toList();
+            List<Publication> binding = writes.stream().filter(this::isBinding).toList();
+            boolean isCurrent = (value.isEmpty() && binding.isEmpty())
+                    || writes.stream()
+                            .filter(write -> value.equals(valueOf(write)))
+                            .anyMatch(write -> binding.stream().noneMatch(other -> supersedes(other, write)));
+            if (!isCurrent) {
+                return Optional.of("outdated retained: " + topic + " has '" + value
+                        + "', although these were acknowledged: "
+                        + binding.stream().map(write -> write.message().text()).toList());
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static String valueOf(Publication write) {
+        return write.message().length() == 0 ? "" : write.message().text();
+    }
+
+    /**
+     * Whether a write must last. At its acknowledgement only one node has synced it, so it may be lost with that node's disk. A node
+     * that is short of memory may refuse it, which is counted and logged.
+     */
+    private boolean isBinding(Publication write) {
+        return write.isAcknowledged()
+                && !timeline.has(Event.RETAINED_REFUSAL, Timeline.ANY_NODE, write.sentMillis(), timeline.now())
+                && !timeline.has(
+                        Event.DISK_LOSS,
+                        write.isRetransmitted() ? Timeline.ANY_NODE : write.acknowledgingNode(),
+                        write.sentMillis(),
+                        timeline.settledAfter(write.acknowledgedMillis()));
+    }
+
+    /** Versions are timestamps, so a wrong clock can reverse the order of two writes unless the second node has seen the first. */
+    private boolean supersedes(Publication later, Publication earlier) {
+        long finished = earlier.isAcknowledged() && !earlier.isRetransmitted()
+                ? earlier.acknowledgedMillis()
+                : timeline.settledAfter(earlier.lastReadMillis());
+        return later.sentMillis() > finished
+                && (timeline.isSteady(earlier.sentMillis(), later.acknowledgedMillis())
+                        || !timeline.has(
+                                Event.WRONG_CLOCK,
+                                Timeline.ANY_NODE,
+                                earlier.sentMillis(),
+                                later.acknowledgedMillis()));
+    }
+}

@@ -1,0 +1,68 @@
+package org.rmqtt.simulator;
+
+import java.util.List;
+import java.util.Optional;
+import org.rmqtt.simulator.Timeline.Event;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimClient.Visit;
+
+/** Checks Session Present: a session lasts for its expiry interval, and not much longer. */
+final class SessionCheck {
+    private static final long EXPIRY_TOLERANCE_MILLIS = 1500;
+
+    private final Timeline timeline;
+
+    SessionCheck(Timeline timeline) {
+        this.timeline = timeline;
+    }
+
+    Optional<String> violation(SimClient client) {
+        List<Visit> visits = client.visits();
+        int previous = -1;
+        int first = -1;
+        for (int i = 0; i < visits.size(); i++) {
+            Visit visit = visits.get(i);
+            if (!visit.isAccepted()) {
+                continue;
+            }
+            if (previous >= 0
+                    && !visit.isSessionPresent()
+                    && isEarly(client, visits.get(previous), visit)
+                    && !mayNotBePersisted(client, visits.get(first))) {
+                return Optional.of("lost session: " + client.id() + " got Session Present 0 on connection " + i);
+            }
+            if (visit.isSessionPresent()
+                    && (client.isClean()
+                            || (i > 0 && previous == i - 1 && isLate(client, visits.get(previous), visit)))) {
+                return Optional.of("expired session: " + client.id() + " got Session Present 1 on connection " + i);
+            }
+            first = first < 0 || !visit.isSessionPresent() ? i : first;
+            previous = i;
+        }
+        return Optional.empty();
+    }
+
+    /** On a single node, a session is durable from its first SUBACK. Without one, CONNACK does not wait for the disk. */
+    private boolean mayNotBePersisted(SimClient client, Visit first) {
+        return timeline.isStandalone()
+                && client.subscriptionHistory().isEmpty()
+                && timeline.has(
+                        Event.FAILURE, first.node(), first.startMillis(), timeline.settledAfter(first.connAckMillis()));
+    }
+
+    private boolean isEarly(SimClient client, Visit before, Visit next) {
+        return next.connAckMillis() < earliestEnd(timeline, before) + client.sessionExpiryMillis();
+    }
+
+    /** The cluster ends a connection when it declares its node down, which neither end of the connection may notice. */
+    static long earliestEnd(Timeline timeline, Visit visit) {
+        return timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.settledAfter(visit.endMillis()))
+                ? visit.startMillis()
+                : visit.endMillis();
+    }
+
+    private boolean isLate(SimClient client, Visit before, Visit next) {
+        return next.startMillis() > before.brokerEndMillis() + client.sessionExpiryMillis() + EXPIRY_TOLERANCE_MILLIS
+                && timeline.isSteady(before.brokerEndMillis(), next.startMillis());
+    }
+}

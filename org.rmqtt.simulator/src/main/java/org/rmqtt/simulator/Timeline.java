@@ -1,0 +1,173 @@
+package org.rmqtt.simulator;
+
+import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import org.rmqtt.core.broker.Broker;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/**
+ * When each node was affected by what. A check uses it to excuse only what a fault has really touched. Times are simulated
+ * milliseconds, with the resolution of the samples.
+ */
+final class Timeline {
+    /** Stands for all nodes. */
+    static final long ANY_NODE = 0;
+
+    /** How long the cluster may take to catch up after it has become healthy. */
+    private static final long SETTLE_MILLIS = 1000;
+
+    private static final long SAMPLE_MILLIS = 100;
+
+    /** What can affect a node. */
+    enum Event {
+        /** See {@link SimNode#isHealthy}. */
+        UNHEALTHY,
+        /** Its process has ended, or the cluster has ended its incarnation. */
+        FAILURE,
+        /** Its disk was wiped or damaged, or its storage plug-in was stopped. */
+        DISK_LOSS,
+        /** Its wall clock was wrong. */
+        WRONG_CLOCK,
+        /** It has dropped and counted a queued message for lack of memory. */
+        MEMORY_DROP,
+        /** It has refused and counted a retained message for lack of memory. */
+        RETAINED_REFUSAL
+    }
+
+    private record Track(Event event, long node) {}
+
+    private record Link(long one, long other) {}
+
+    private record Count(SimProcess process, Counter counter) {}
+
+    private final SimCluster cluster;
+    private final Map<Track, BitSet> tracks = new HashMap<>();
+    private final Map<Link, BitSet> brokenLinks = new HashMap<>();
+    private final Map<Count, Long> counts = new HashMap<>();
+
+    /** The samples in which a node was unhealthy or a link was broken. */
+    private final BitSet unsteady = new BitSet();
+
+    Timeline(SimCluster cluster) {
+        this.cluster = cluster;
+    }
+
+    void start() {
+        cluster.log().onCommit(this::onCommit);
+        cluster.nodes()
+                .forEach(node -> node.beforeProcessEnds(() -> {
+                    sampleCounters(node);
+                    add(Event.FAILURE, node.id());
+                }));
+        sample();
+    }
+
+    private void onCommit(Command command) {
+        if (command instanceof Command.NodeUp up) {
+            add(Event.FAILURE, up.nodeId());
+        } else if (command instanceof Command.NodeDown down) {
+            add(Event.FAILURE, down.node().id());
+        } else if (command instanceof Command.NodeLeft left) {
+            add(Event.FAILURE, left.node().id());
+        }
+    }
+
+    private void sample() {
+        for (SimNode node : cluster.nodes()) {
+            if (!node.isHealthy()) {
+                add(Event.UNHEALTHY, node.id());
+            }
+            if (node.process() != null && node.process().isClockWrong()) {
+                add(Event.WRONG_CLOCK, node.id());
+            }
+            if (node.hasRunWithoutStorageSince(now() - SAMPLE_MILLIS + 1)) {
+                add(Event.DISK_LOSS, node.id());
+            }
+            sampleCounters(node);
+            for (long other = 1; other < node.id(); other++) {
+                if (!cluster.network().isConnected(other, node.id())) {
+                    link(other, node.id()).set(index(now()));
+                    unsteady.set(index(now()));
+                }
+            }
+        }
+        cluster.scheduler().afterMillis(SAMPLE_MILLIS, this::sample);
+    }
+
+    private void sampleCounters(SimNode node) {
+        sampleCounter(node, Counter.DROPPED_MEMORY, Event.MEMORY_DROP);
+        sampleCounter(node, Counter.RETAINED_REFUSED_MEMORY, Event.RETAINED_REFUSAL);
+    }
+
+    private void sampleCounter(SimNode node, Counter counter, Event event) {
+        Broker broker = node.broker();
+        long value = broker == null ? 0 : broker.counters().sum(counter);
+        if (value > 0 && !Long.valueOf(value).equals(counts.put(new Count(node.process(), counter), value))) {
+            add(event, node.id());
+        }
+    }
+
+    /** Something affects a node now. */
+    void add(Event event, long node) {
+        track(event, node).set(index(now()));
+        track(event, ANY_NODE).set(index(now()));
+        if (event == Event.UNHEALTHY || event == Event.FAILURE) {
+            unsteady.set(index(now()));
+        }
+    }
+
+    /** Whether something has affected a node in an interval. */
+    boolean has(Event event, long node, long from, long to) {
+        return intersects(track(event, node), from, to);
+    }
+
+    /** Whether the link between two nodes was broken in an interval. */
+    boolean wasBroken(long one, long other, long from, long to) {
+        return intersects(link(one, other), from, to);
+    }
+
+    /** Whether all nodes and links were healthy in an interval, and had caught up before it. */
+    boolean isSteady(long from, long to) {
+        return !intersects(unsteady, from - SETTLE_MILLIS, to);
+    }
+
+    /** When whatever was in progress at some time has finished at the latest: the end of the next second without faults. */
+    long settledAfter(long millis) {
+        long from = millis;
+        while (intersects(unsteady, from, from + SETTLE_MILLIS)) {
+            from += SAMPLE_MILLIS;
+        }
+        return from + SETTLE_MILLIS;
+    }
+
+    boolean isStandalone() {
+        return cluster.nodes().size() == 1;
+    }
+
+    long now() {
+        return cluster.scheduler().millis();
+    }
+
+    private BitSet track(Event event, long node) {
+        return tracks.computeIfAbsent(new Track(event, node), key -> new BitSet());
+    }
+
+    private BitSet link(long one, long other) {
+        return brokenLinks.computeIfAbsent(new Link(Math.min(one, other), Math.max(one, other)), key -> new BitSet());
+    }
+
+    /** Includes the sample after the interval, which shows what has happened at its end. */
+    private static boolean intersects(BitSet samples, long from, long to) {
+        int next = samples.nextSetBit(index(from));
+        return next >= 0 && next <= index(to + SAMPLE_MILLIS);
+    }
+
+    private static int index(long millis) {
+        return (int) Math.min(Integer.MAX_VALUE, Math.max(0, millis) / SAMPLE_MILLIS);
+    }
+}
