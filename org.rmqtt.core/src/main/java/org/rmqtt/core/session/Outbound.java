@@ -153,6 +153,7 @@ public final class Outbound {
                 && mayWrite(qos)
                 && !(isStored && InboxEntry.needsCommit(message, qos))
                 && memory.admitsAtOnce(message, qos)
+                && !hasExpiredOnTheWay(message)
                 && takeToken();
         InboxEntry kept = isStored ? store(message, qos, retain, subscriptionIds, share) : null;
         if (atOnce) {
@@ -168,6 +169,12 @@ public final class Outbound {
                 feed.grown();
             }
         }
+    }
+
+    /** A message may have waited for a commit or for another node; the queue then drops it [MQTT5-3.3.2-5]. */
+    private boolean hasExpiredOnTheWay(Message message) {
+        return message.properties().expirySeconds() > 0
+                && message.isExpired(session.context().env().currentTimeMillis());
     }
 
     /** No message is written before an older one: what a crash leaves would come before what is sent again. */
