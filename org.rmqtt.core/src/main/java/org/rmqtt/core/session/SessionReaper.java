@@ -50,6 +50,9 @@ public final class SessionReaper implements StateObserver {
         };
         SessionLoop loop = session.loop();
         if (reason == ReasonCode.SESSION_TAKEN_OVER) {
+            if (session.epoch() <= epoch) {
+                session.residence().markReplaced();
+            }
             // a DISCONNECT that has come discards the will, even if nobody has read it yet
             loop.execute(() -> loop.afterInput(end));
         } else {

@@ -13,6 +13,8 @@ public final class SessionResidence {
     /** The log index from which this node owns the client; 0 if the session began here. */
     private volatile long ownedFrom;
 
+    private volatile boolean isReplaced;
+
     /** Null unless somebody waits for the end of the recovery. */
     private List<Runnable> waiters;
 
@@ -64,6 +66,16 @@ public final class SessionResidence {
      */
     public void disown() {
         ownedFrom = NOT_OWNED;
+    }
+
+    /** A clean start has replaced the session, which ends in a later task; called by the applier. */
+    void markReplaced() {
+        isReplaced = true;
+    }
+
+    /** Whether the client's record and inbox in the shared state belong to a newer session; any thread. */
+    public boolean isReplaced() {
+        return isReplaced;
     }
 
     /** The node is alone again, and log indexes mean something else; any thread. */

@@ -292,25 +292,19 @@ public final class InboxMover implements StateObserver, Inboxes {
         hasPlaced = true;
         Session session = client.owner().id() == ownNode ? registry.get(client.clientId()) : null;
         if (session != null) {
-            // an inbox that begins with a claim is for a new session, although the one that it replaces may not have
-            // ended yet
-            boolean isOlder =
-                    client.inbox() != null && client.epoch() < client.inbox().id();
-            long lateInbox = isOlder ? client.inbox().id() : 0;
-            session.loop().execute(() -> placed(session, lateInbox));
+            session.loop().execute(() -> placed(session));
         }
     }
 
-    /** {@code lateInbox} is the inbox that the session got after it had begun; 0 if there is none. */
-    private void placed(Session session, long lateInbox) {
+    private void placed(Session session) {
         InboxPlace place = place(session.clientId());
-        if (place == null || session.isEnded()) {
+        if (place == null || session.isEnded() || session.residence().isReplaced()) {
             return;
         }
         ReplicaSet inbox = session.replicas();
         if (inbox != null && inbox.term() == place.term()) {
             inbox.placed(place);
-        } else if (!session.isReplicated() && place.term() == place.id() && place.id() == lateInbox) {
+        } else if (!session.isReplicated() && place.term() == place.id() && session.epoch() < place.id()) {
             // the session is older than its copies, and has always been here
             lead(session, place);
         }
@@ -493,14 +487,14 @@ public final class InboxMover implements StateObserver, Inboxes {
         boolean isHere = client.owner().id() == ownNode;
         if (isHere && session != null && isOfTerm(session, place)) {
             StateInstaller.adopt(client, session);
-            session.loop().execute(() -> placed(session, 0));
+            session.loop().execute(() -> placed(session));
         } else if (isHere && session != null && !session.isReplicated() && (place.term() == place.id() || !isMember)) {
             // it has begun here, or this node brings it into the cluster
             StateInstaller.adopt(client, session);
             session.loop().execute(() -> {
                 if (!session.isReplicated() && !session.isEnded()) {
                     lead(session, place);
-                    placed(session, 0);
+                    placed(session);
                 }
             });
         } else {
