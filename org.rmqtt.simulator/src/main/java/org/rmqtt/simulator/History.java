@@ -250,7 +250,15 @@ final class History {
         }
         Set<String> seen = new HashSet<>();
         Map<Flow, Publication> last = new HashMap<>();
+        int session = 0;
         for (Delivery next : subscriber.deliveries()) {
+            int nextSession = subscriber.visits().get(next.visit()).session();
+            if (nextSession != session) {
+                // a new session may get messages that are still on their way to its node
+                session = nextSession;
+                seen.clear();
+                last.clear();
+            }
             Publication sent = byText.get(next.text());
             if (sent != null
                     && next.qos() != QoS.AT_MOST_ONCE
