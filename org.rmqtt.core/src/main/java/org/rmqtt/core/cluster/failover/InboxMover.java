@@ -310,7 +310,7 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     private void placed(Session session) {
         InboxPlace place = place(session.clientId());
-        if (place == null || session.isEnded()) {
+        if (place == null || session.isEnded() || session.residence().isReplaced()) {
             return;
         }
         ReplicaSet inbox = session.replicas();
