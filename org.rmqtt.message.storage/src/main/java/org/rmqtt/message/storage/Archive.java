@@ -5,6 +5,11 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
@@ -19,6 +24,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Archive {
     private static final Logger LOG = LoggerFactory.getLogger(Archive.class);
+
+    private static final long BACKLOG_MILLIS = 200;
 
     /** The first byte of a record. */
     private static final byte MESSAGE = 1;
@@ -41,6 +48,9 @@ final class Archive {
 
     private final Journal journal;
 
+    /** False if there is no journal, or it could not be opened. */
+    private boolean isOpen;
+
     /** An archive that has not begun. */
     <J extends Journal & Closeable> Archive(J journal) {
         this.journal = journal;
@@ -57,12 +67,20 @@ final class Archive {
 
     /** Gives what an earlier process has kept, the oldest first. */
     void recover(Finder finder) throws IOException {
-        if (journal != null) {
+        if (journal == null) {
+            return;
+        }
+        // the finder drops records too
+        isOpen = true;
+        try {
             journal.recover((number, record) -> {
                 if (!found(finder, number, record)) {
                     journal.drop(number);
                 }
             });
+        } catch (IOException | RuntimeException | LinkageError e) {
+            isOpen = false;
+            throw e;
         }
     }
 
@@ -102,7 +120,7 @@ final class Archive {
     }
 
     private long append(byte kind, int weight, Supplier<ByteString> content) {
-        if (journal == null || !journal.hasRoom()) {
+        if (!isOpen || !journal.hasRoom()) {
             return 0;
         }
         return journal.append(new JournalRecord() {
@@ -120,8 +138,39 @@ final class Archive {
         });
     }
 
+    /** Blocks shortly if a working journal has a write backlog, so that the next message is likely to be archived. */
+    void awaitRoom() {
+        if (isOpen && !journal.hasRoom() && journal.trouble().isEmpty()) {
+            CompletableFuture<Void> written = new CompletableFuture<>();
+            journal.whenKept(() -> written.complete(null));
+            written.completeOnTimeout(null, BACKLOG_MILLIS, TimeUnit.MILLISECONDS)
+                    .join();
+        }
+    }
+
+    /** Reads messages; {@code done} gets them by record on a thread of the journal, without those that are dropped or damaged. */
+    void read(long[] records, Consumer<Map<Long, Message>> done) {
+        Map<Long, Message> read = new HashMap<>();
+        if (!isOpen) {
+            done.accept(read);
+            return;
+        }
+        Finder finder = new Finder() {
+            @Override
+            public void message(long record, Message message) {
+                read.put(record, message);
+            }
+
+            @Override
+            public void receipt(long record, String clientId, String filter, boolean isOver) {
+                // not a message, so it counts as missing
+            }
+        };
+        journal.read(records, (number, record) -> found(finder, number, record), () -> done.accept(read));
+    }
+
     void drop(long record) {
-        if (record != 0) {
+        if (record != 0 && isOpen) {
             journal.drop(record);
         }
     }

@@ -56,7 +56,7 @@ public final class MessageStorage implements PluginFigures {
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
         String node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         Bounds bounds = bounds(properties);
-        store = new Store(bounds, archive(properties, node, bounds.bytes() / WAITING_PART), this::offer);
+        store = new Store(bounds, archive(properties, node, bounds.memoryBytes() / WAITING_PART), this::offer);
         store.start();
     }
 
@@ -102,13 +102,13 @@ public final class MessageStorage implements PluginFigures {
 
     private static Bounds bounds(Map<String, Object> properties) {
         StoreConfig config = SETTINGS.as(StoreConfig.class, properties);
+        long capacity = ConfigValues.parseSize(config.storage_ram_cache__capacity());
         return new Bounds(
-                Math.min(
-                        ConfigValues.parseSize(config.storage_ram_cache__capacity()),
-                        Runtime.getRuntime().maxMemory() / MEMORY_PART),
+                capacity,
                 config.storage_ram_cache__max__count(),
                 config.storage_ram_queue__max(),
-                ConfigValues.parseDuration(config.message__expiry__interval()).toMillis());
+                ConfigValues.parseDuration(config.message__expiry__interval()).toMillis(),
+                Math.min(capacity, Runtime.getRuntime().maxMemory() / MEMORY_PART));
     }
 
     @Modified

@@ -5,7 +5,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 
@@ -57,7 +56,7 @@ final class Receipts {
         }
 
         boolean has(Stored message) {
-            return message.number <= until && Topics.matches(filter.filter(), message.message.topic());
+            return message.number <= until && Topics.matches(filter.filter(), message.topic);
         }
     }
 
@@ -117,7 +116,7 @@ final class Receipts {
             return group != null && group.has(message);
         }
         Client client = clients.get(clientId);
-        if (client == null || client.missed.contains(message.message.number())) {
+        if (client == null || client.missed.contains(message.messageNumber)) {
             return false;
         }
         for (Receipt each : client.receipts.values()) {
@@ -129,10 +128,10 @@ final class Receipts {
     }
 
     /** A client gets everything that a filter matches from now on, and is given what was there and it has not had. */
-    void begin(String clientId, Object session, TopicFilter filter, List<Message> given) {
+    void begin(String clientId, Object session, TopicFilter filter, List<Stored> given) {
         Client client = clients.computeIfAbsent(clientId, id -> new Client());
         client.session = session;
-        given.forEach(message -> client.missed.remove(message.number()));
+        given.forEach(message -> client.missed.remove(message.messageNumber));
         Receipt receipt = client.receipts.computeIfAbsent(filter.text(), text -> new Receipt(filter));
         if (receipt.until != GOES_ON && filter.isShared()) {
             Receipt group = groups.computeIfAbsent(filter.text(), text -> new Receipt(filter));

@@ -2,8 +2,11 @@ package org.rmqtt.message.storage;
 
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.topic.TopicTrie;
@@ -19,8 +22,12 @@ final class Shelf {
     private final PriorityQueue<Stored> byEnd = new PriorityQueue<>(
             Comparator.<Stored>comparingLong(each -> each.endMillis).thenComparingLong(each -> each.number));
 
+    /** The messages that are in memory and in the archive, the oldest first. */
+    private final Set<Stored> cache = new LinkedHashSet<>();
+
     private long last;
     private long bytes;
+    private long memoryBytes;
 
     /** The number of the last message. */
     long last() {
@@ -35,7 +42,23 @@ final class Shelf {
         return bytes;
     }
 
-    Stored add(Message message, long moment, long endMillis) {
+    long memoryBytes() {
+        return memoryBytes;
+    }
+
+    /** Evicts archived messages from memory until no more than some bytes are used; false if that is not enough. */
+    boolean evictDownTo(long limit) {
+        for (Iterator<Stored> oldest = cache.iterator(); memoryBytes > limit && oldest.hasNext(); oldest.remove()) {
+            Stored evicted = oldest.next();
+            memoryBytes -= evicted.memoryBytes();
+            evicted.message = null;
+            memoryBytes += evicted.memoryBytes();
+        }
+        return memoryBytes <= limit;
+    }
+
+    /** Adds a message with the number of its record in the archive, or 0. */
+    Stored add(Message message, long record, long moment, long endMillis) {
         Stored stored = new Stored(message, moment, ++last, endMillis);
         stored.older = topics.get(message.topic());
         if (stored.older != null) {
@@ -44,6 +67,11 @@ final class Shelf {
         topics.put(message.topic(), stored);
         byEnd.add(stored);
         bytes += stored.bytes();
+        memoryBytes += stored.memoryBytes();
+        stored.record = record;
+        if (record != 0) {
+            cache.add(stored);
+        }
         return stored;
     }
 
@@ -61,21 +89,23 @@ final class Shelf {
     Stored removeFirst() {
         Stored gone = byEnd.remove();
         bytes -= gone.bytes();
+        memoryBytes -= gone.memoryBytes();
+        cache.remove(gone);
         if (gone.older != null) {
             gone.older.newer = gone.newer;
         }
         if (gone.newer != null) {
             gone.newer.older = gone.older;
         } else if (gone.older != null) {
-            topics.put(gone.message.topic(), gone.older);
+            topics.put(gone.topic, gone.older);
         } else {
-            topics.remove(gone.message.topic());
+            topics.remove(gone.topic);
         }
         return gone;
     }
 
     /** The newest messages that a filter matches and a test wants, the oldest first. */
-    List<Message> find(String filter, Predicate<Stored> wanted, int most) {
+    List<Stored> find(String filter, Predicate<Stored> wanted, int most) {
         PriorityQueue<Stored> found = new PriorityQueue<>(Comparator.comparingLong(each -> each.number));
         if (most > 0) {
             topics.select(filter, newest -> {
@@ -90,9 +120,9 @@ final class Shelf {
                 return true;
             });
         }
-        List<Message> messages = new ArrayList<>(found.size());
+        List<Stored> messages = new ArrayList<>(found.size());
         for (Stored next = found.poll(); next != null; next = found.poll()) {
-            messages.add(next.message);
+            messages.add(next);
         }
         return messages;
     }

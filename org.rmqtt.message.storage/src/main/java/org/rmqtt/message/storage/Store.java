@@ -31,6 +31,9 @@ final class Store implements MessageStore, AutoCloseable {
     /** The messages that wait for the thread may take so much of what those that are kept may. */
     private static final int QUEUE_PART = 8;
 
+    /** What one subscription reads from the archive may take so much of the memory. */
+    private static final int READ_PART = 4;
+
     private static final long TIDY_SECONDS = 10;
     private static final long CLOSE_SECONDS = 10;
 
@@ -48,6 +51,7 @@ final class Store implements MessageStore, AutoCloseable {
     private final Shelf shelf = new Shelf();
     private final Archive archive;
     private final Receipts receipts;
+    private final Retrieval retrieval;
 
     /** Subscriptions of sessions that were here before the end of those that they replace was told. */
     private final Map<String, List<Runnable>> early = new HashMap<>();
@@ -57,12 +61,12 @@ final class Store implements MessageStore, AutoCloseable {
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
     private final LongAdder stored = new LongAdder();
-    private final LongAdder given = new LongAdder();
     private final LongAdder expired = new LongAdder();
     private final LongAdder displaced = new LongAdder();
     private final LongAdder dropped = new LongAdder();
     private volatile long count;
     private volatile long bytes;
+    private volatile long memoryBytes;
 
     /**
      * A store that has not {@linkplain #start begun}.
@@ -74,6 +78,7 @@ final class Store implements MessageStore, AutoCloseable {
         this.archive = archive;
         this.whenReady = whenReady;
         receipts = new Receipts(archive);
+        retrieval = new Retrieval(archive, tasks::add);
         thread.setDaemon(true);
     }
 
@@ -100,7 +105,7 @@ final class Store implements MessageStore, AutoCloseable {
             return;
         }
         long weight = Stored.bytes(message);
-        if (waiting.get() >= bounds.queue() || waitingBytes.get() + weight > bounds.bytes() / QUEUE_PART) {
+        if (waiting.get() >= bounds.queue() || waitingBytes.get() + weight > bounds.memoryBytes() / QUEUE_PART) {
             dropped.increment();
             return;
         }
@@ -144,7 +149,8 @@ final class Store implements MessageStore, AutoCloseable {
                 @Override
                 public void message(long record, Message message) {
                     // older than every subscription of this process
-                    add(message, Long.MIN_VALUE).record = record;
+                    add(message, record, Long.MIN_VALUE);
+                    shelf.evictDownTo(bounds.memoryBytes());
                 }
 
                 @Override
@@ -185,30 +191,42 @@ final class Store implements MessageStore, AutoCloseable {
     }
 
     private void take(Message message, long moment) {
-        Stored added = add(message, moment);
-        added.record = archive.keep(message);
+        long memoryLeft = bounds.memoryBytes() - Stored.bytes(message);
+        if (shelf.memoryBytes() > memoryLeft) {
+            archive.awaitRoom();
+        }
+        long record = archive.keep(message);
+        if (record == 0 && shelf.bytes() > shelf.memoryBytes() && !shelf.evictDownTo(memoryLeft)) {
+            // displacing messages that are only in the archive would free next to no memory
+            dropped.increment();
+            return;
+        }
+        add(message, record, moment);
         stored.increment();
         makeRoom();
     }
 
-    private Stored add(Message message, long moment) {
+    private void add(Message message, long record, long moment) {
         long end = Long.MAX_VALUE;
         if (message.properties().hasExpiry()) {
             end = message.createdMillis() + message.properties().expirySeconds() * 1000;
         } else if (bounds.lifetimeMillis() > 0) {
             end = message.createdMillis() + bounds.lifetimeMillis();
         }
-        return shelf.add(message, moment, end);
+        shelf.add(message, record, moment, end);
     }
 
     private void makeRoom() {
         removeExpired();
-        while (shelf.count() > bounds.messages() || shelf.bytes() > bounds.bytes()) {
+        while (shelf.count() > bounds.messages()
+                || shelf.bytes() > bounds.bytes()
+                || !shelf.evictDownTo(bounds.memoryBytes())) {
             archive.drop(shelf.removeFirst().record);
             displaced.increment();
         }
         count = shelf.count();
         bytes = shelf.bytes();
+        memoryBytes = shelf.memoryBytes();
     }
 
     private void removeExpired() {
@@ -227,24 +245,23 @@ final class Store implements MessageStore, AutoCloseable {
             return;
         }
         try {
-            answer.complete(find(subscription));
+            retrieval.answer(find(subscription), bounds.memoryBytes() / READ_PART, answer);
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);
         }
     }
 
-    private List<Message> find(Subscribed subscription) {
+    private List<Stored> find(Subscribed subscription) {
         removeExpired();
         String client = subscription.clientId();
         TopicFilter filter = subscription.filter();
-        List<Message> found = subscription.isNew()
+        List<Stored> found = subscription.isNew()
                 ? shelf.find(
                         filter.filter(),
                         each -> each.moment < subscription.moment() && !receipts.has(client, filter, each),
                         subscription.most())
                 : List.of();
         receipts.begin(client, subscription.session(), filter, found);
-        given.add(found.size());
         return found;
     }
 
@@ -258,7 +275,8 @@ final class Store implements MessageStore, AutoCloseable {
     Map<String, Long> counters() {
         Map<String, Long> counters = new LinkedHashMap<>();
         counters.put("message.storage.stored", stored.sum());
-        counters.put("message.storage.given", given.sum());
+        counters.put("message.storage.given", retrieval.given());
+        counters.put("message.storage.skipped", retrieval.skipped());
         counters.put("message.storage.expired", expired.sum());
         counters.put("message.storage.displaced", displaced.sum());
         counters.put("message.storage.dropped.queue.full", dropped.sum());
@@ -269,6 +287,7 @@ final class Store implements MessageStore, AutoCloseable {
         Map<String, Long> gauges = new LinkedHashMap<>();
         gauges.put("message.storage.messages", count);
         gauges.put("message.storage.bytes", bytes);
+        gauges.put("message.storage.bytes.memory", memoryBytes);
         gauges.put("message.storage.waiting", (long) waiting.get());
         return gauges;
     }

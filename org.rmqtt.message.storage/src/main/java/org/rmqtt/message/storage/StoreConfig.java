@@ -20,8 +20,8 @@ public @interface StoreConfig {
             name = "Storage type",
             description = "Where messages are persisted across restarts. `ram` does not persist them. `disk`"
                     + " uses the directory `messages` in the data directory, and `sled` is an alias of"
-                    + " `disk`. `redis` and `redis-cluster` use Redis. With every type, the messages are"
-                    + " also held in memory.")
+                    + " `disk`. `redis` and `redis-cluster` use Redis. With these, memory holds an index"
+                    + " and the newest messages.")
     @Takes(
             words = {"ram", "disk", "sled", "redis", "redis-cluster"},
             change = "plug-in")
@@ -29,9 +29,9 @@ public @interface StoreConfig {
 
     /** How much memory. */
     @AttributeDefinition(
-            name = "Memory limit",
-            description = "The maximum memory for stored messages, capped at a quarter of the heap. At the"
-                    + " limit, the messages that expire soonest are evicted first.")
+            name = "Size limit",
+            description = "The maximum size of all stored messages. At most a quarter of the heap is used, which"
+                    + " also limits the type `ram`. At the limit, the messages that expire soonest are evicted first.")
     @Takes(value = Takes.Form.SIZE, from = "1MB", to = "1000GB")
     String storage_ram_cache__capacity() default "3GB";
 

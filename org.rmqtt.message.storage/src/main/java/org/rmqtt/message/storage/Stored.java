@@ -7,7 +7,19 @@ final class Stored {
     /** What a message costs in memory beside its topic and payload. */
     private static final int OBJECTS = 400;
 
-    final Message message;
+    /** What remains of that while only the archive has the message. */
+    private static final int INDEX = 200;
+
+    final String topic;
+
+    /** The {@link Message#number}. */
+    final long messageNumber;
+
+    private final long bytes;
+
+    /** Null while only the archive has it. */
+    Message message;
+
     final long moment;
 
     /** Its place among all that have come. */
@@ -23,6 +35,9 @@ final class Stored {
     Stored newer;
 
     Stored(Message message, long moment, long number, long endMillis) {
+        this.topic = message.topic();
+        this.messageNumber = message.number();
+        this.bytes = bytes(message);
         this.message = message;
         this.moment = moment;
         this.number = number;
@@ -30,7 +45,12 @@ final class Stored {
     }
 
     long bytes() {
-        return bytes(message);
+        return bytes;
+    }
+
+    /** What it takes of the heap. */
+    long memoryBytes() {
+        return message == null ? INDEX + topic.length() : bytes;
     }
 
     static long bytes(Message message) {
