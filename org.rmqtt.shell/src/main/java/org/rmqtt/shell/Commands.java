@@ -112,13 +112,14 @@ public final class Commands {
 
     /** Shows retained messages. */
     @Descriptor("lists retained messages with the start of their payloads")
-    public Object retained(@Descriptor("a topic filter; default: all topics") String... words) {
+    public Object retained(@Descriptor("a topic filter; default: all topics") String... words)
+            throws InterruptedException, TimeoutException {
         String filter = words.length == 0 ? "#" : String.join(" ", words);
         if (!Topics.isValidFilter(filter)) {
             throw new UsageException(filter + " is not a valid topic filter");
         }
         TextTable table = new TextTable("topic", "QoS", "bytes", "from", "payload");
-        for (Message message : runtime.retained(filter, 0, MAX_ROWS)) {
+        await(runtime.scanRetained(filter, 0, MAX_ROWS, message -> {
             byte[] payload = message.payload();
             table.row(
                     message.topic(),
@@ -126,7 +127,8 @@ public final class Commands {
                     payload.length,
                     message.origin().clientId(),
                     new String(payload, 0, Math.min(payload.length, PAYLOAD_BYTES), StandardCharsets.UTF_8));
-        }
+            return true;
+        }));
         return table;
     }
 

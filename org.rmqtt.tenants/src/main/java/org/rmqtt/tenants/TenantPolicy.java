@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
+import java.util.function.ToLongFunction;
 import org.rmqtt.api.config.InvalidSettingException;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
@@ -39,7 +41,7 @@ final class TenantPolicy {
         certificateField = settings.text("certificate_field");
         separator = settings.text("username_separator");
         allowsWithoutTenant = settings.flag("allow_without_tenant");
-        defaultQuota = quota(settings::number);
+        defaultQuota = quota(key -> settings);
         defaultLimits = limits(settings);
         settings.tables("tenants").forEach(tenant -> add(tenant, settings));
     }
@@ -64,7 +66,7 @@ final class TenantPolicy {
 
     private void add(Table entry, Table defaults) {
         Tenant tenant = entry.read("name", Tenant::new);
-        TenantQuota quota = quota(key -> (entry.has(key) ? entry : defaults).number(key));
+        TenantQuota quota = quota(key -> entry.has(key) ? entry : defaults);
         if (listed.put(
                         tenant.name(),
                         new TenantDecision.Member(tenant, quota, limits(entry).orElse(defaultLimits)))
@@ -81,11 +83,15 @@ final class TenantPolicy {
         }
     }
 
-    private static TenantQuota quota(Function<String, Integer> keys) {
+    private static TenantQuota quota(Function<String, Table> tableOf) {
+        ToIntFunction<String> number = key -> tableOf.apply(key).number(key);
+        ToLongFunction<String> size = key -> tableOf.apply(key).size(key);
         return new TenantQuota(
-                keys.apply("max_sessions"),
-                keys.apply("max_retained_messages"),
-                keys.apply("max_publishes_per_second"));
+                number.applyAsInt("max_sessions"),
+                number.applyAsInt("max_retained_messages"),
+                number.applyAsInt("max_publishes_per_second"),
+                size.applyAsLong("max_retained_bytes"),
+                size.applyAsLong("max_queued_bytes"));
     }
 
     private static ClientLimits limits(Table table) {

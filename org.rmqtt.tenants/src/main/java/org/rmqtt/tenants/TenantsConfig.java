@@ -36,6 +36,14 @@ import org.rmqtt.api.config.Takes;
                     takes = @Takes(from = "0"),
                     description = "Overrides `max_retained_messages` for this tenant."),
             @MoreKeys.Key(
+                    name = "tenants.#.max_retained_bytes",
+                    takes = @Takes(value = Takes.Form.SIZE, from = "0", to = "1000000GB"),
+                    description = "Overrides `max_retained_bytes` for this tenant."),
+            @MoreKeys.Key(
+                    name = "tenants.#.max_queued_bytes",
+                    takes = @Takes(value = Takes.Form.SIZE, from = "0", to = "1000000GB"),
+                    description = "Overrides `max_queued_bytes` for this tenant."),
+            @MoreKeys.Key(
                     name = "tenants.#.max_publishes_per_second",
                     type = int.class,
                     takes = @Takes(from = "0"),
@@ -86,6 +94,20 @@ import org.rmqtt.api.config.Takes;
             description = "Maximum number of retained messages of one tenant; 0 for no limit.")
     @Takes(from = "0")
     int max__retained__messages() default 0;
+
+    @AttributeDefinition(
+            name = "max_retained_bytes",
+            description = "Maximum size of the retained messages of one tenant, in memory or on disk; 0 for no limit.")
+    @Takes(value = Takes.Form.SIZE, from = "0", to = "1000000GB")
+    String max__retained__bytes() default "0";
+
+    @AttributeDefinition(
+            name = "max_queued_bytes",
+            description =
+                    "Maximum size of the messages that are queued for the sessions of one tenant on one node, in memory"
+                            + " or on disk; 0 for no limit.")
+    @Takes(value = Takes.Form.SIZE, from = "0", to = "1000000GB")
+    String max__queued__bytes() default "0";
 
     @AttributeDefinition(
             name = "max_publishes_per_second",

@@ -95,6 +95,19 @@ class TenantPolicyTest {
                         ClientLimits.NONE.withMaxInflight(3).withMaxQueueMessages(5)));
     }
 
+    @Test
+    void byteQuotasAreSizesThatATenantMayOverride() {
+        TenantPolicy policy = TenantPolicy.of(Map.of(
+                "attribute", "tenant",
+                "max_retained_bytes", "2KB",
+                "max_queued_bytes", "1MB",
+                "tenants.0.name", "acme",
+                "tenants.0.max_queued_bytes", "5GB"));
+
+        assertThat(policy.quotaOf(new Tenant("acme"))).isEqualTo(new TenantQuota(0, 0, 0, 2048, 5L << 30));
+        assertThat(policy.quotaOf(new Tenant("other"))).isEqualTo(new TenantQuota(0, 0, 0, 2048, 1 << 20));
+    }
+
     @ParameterizedTest
     @CsvSource({
         "tenants.1.name, acme, listed twice",

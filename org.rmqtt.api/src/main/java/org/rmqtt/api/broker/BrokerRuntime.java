@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -90,9 +91,34 @@ public interface BrokerRuntime {
 
     /**
      * Retained messages of this node whose topics match a filter, by topic, from an offset on, at most so many. Looks at all
-     * that match and remembers as many as the offset and the limit together, so ask on a thread that has the time.
+     * that match and remembers as many as the offset and the limit together, so ask on a thread that has the time. Blocks
+     * while it reads messages that are only on disk; {@link #scanRetained} does not.
+     *
+     * @throws IllegalStateException if messages must be read, and the storage is unavailable, they do not fit in memory, or the caller
+     *     is an event loop
      */
     List<Message> retained(String filter, int offset, int limit);
+
+    /**
+     * Streams the same messages to a sink, with few of them in memory at a time.
+     *
+     * @param sink returns whether it wants more; it may run on a thread of the storage, and must not block
+     * @return completes with whether further messages match; fails if messages must be read and the storage is unavailable
+     */
+    default CompletionStage<Boolean> scanRetained(String filter, int offset, int limit, Predicate<Message> sink) {
+        List<Message> found = retained(filter, offset, limit == Integer.MAX_VALUE ? limit : limit + 1);
+        int passed = 0;
+        boolean wantsMore = true;
+        while (wantsMore && passed < Math.min(limit, found.size())) {
+            wantsMore = sink.test(found.get(passed++));
+        }
+        return CompletableFuture.completedFuture(passed < found.size());
+    }
+
+    /** The tenants that have a session or a retained message on this node, by name. */
+    default List<TenantView> tenants() {
+        return List.of();
+    }
 
     /** Removes a retained message, on all nodes of the cluster, without telling subscribers; whether there was one. */
     boolean removeRetained(String topic);

@@ -26,7 +26,7 @@ public final class ClusterFigures implements Callable<Integer> {
             split = ",",
             defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable,broadcast",
             description =
-                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: crowd. durable runs copies, reconnect and rolling")
+                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: crowd, retained. durable runs copies, reconnect and rolling")
     private List<String> only;
 
     @Option(
@@ -94,6 +94,9 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--share", defaultValue = "17000", description = "crowd: connections per node")
     private int share;
 
+    @Option(names = "--retained", defaultValue = "500000", description = "retained: number of messages of 4 KB")
+    private int retained;
+
     @Option(names = "--tries", defaultValue = "10000", description = "ack")
     private int tries;
 
@@ -138,6 +141,11 @@ public final class ClusterFigures implements Callable<Integer> {
                 case "million" -> {
                     try (BenchCluster cluster = BenchCluster.start(jar, "3g", loops, "")) {
                         new MillionFigures(cluster, clients, each).run();
+                    }
+                }
+                case "retained" -> {
+                    try (BenchCluster cluster = BenchCluster.start(jar, "512m", loops, keys)) {
+                        new RetainedFigures(cluster, retained).run();
                     }
                 }
                 case "crowd" -> {

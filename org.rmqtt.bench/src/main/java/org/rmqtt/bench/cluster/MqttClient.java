@@ -115,6 +115,16 @@ final class MqttClient implements AutoCloseable {
         send(0x32, body.toByteArray());
     }
 
+    /** Sends PUBLISH with QoS 1 and RETAIN. */
+    void retain(String topic, byte[] payload) throws IOException {
+        ByteArrayOutputStream body = new ByteArrayOutputStream();
+        DataOutputStream data = new DataOutputStream(body);
+        data.writeUTF(topic);
+        data.writeShort(nextId());
+        data.write(payload);
+        send(0x33, body.toByteArray());
+    }
+
     /** Reads until a packet of a type comes; acknowledges what is published meanwhile. */
     Packet await(int type) throws IOException {
         while (true) {

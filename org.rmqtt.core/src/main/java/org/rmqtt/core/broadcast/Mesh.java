@@ -33,6 +33,7 @@ import org.slf4j.LoggerFactory;
 final class Mesh implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
     private static final long TICK_MILLIS = 250;
+    private static final long BACKLOG_POLL_MILLIS = 5;
 
     final OwnNode host;
     final LoopContexts gate;
@@ -205,7 +206,9 @@ final class Mesh implements PeerListener {
                 peer.opening().thenComposeAsync(open -> onAnnouncement(peer, request.getAnnouncement()), host.thread());
             case PING, RETAIN -> {
                 request.getRetainedList().forEach(copy -> host.retained().merge(copy, taken -> {}));
-                yield CompletableFuture.completedFuture(ResponseProto.getDefaultInstance());
+                CompletableFuture<ResponseProto> stored = new CompletableFuture<>();
+                answerWhenStored(stored, request.getRetainedCount() > 0);
+                yield stored;
             }
             case FLUSH ->
                 flush().thenApply(missed ->
@@ -220,6 +223,15 @@ final class Mesh implements PeerListener {
                 CompletableFuture.completedFuture(
                         ResponseProto.newBuilder().setRefused(true).build());
         };
+    }
+
+    /** The sender of retained messages waits while the journal lags behind. */
+    private void answerWhenStored(CompletableFuture<ResponseProto> answer, boolean hasRetained) {
+        if (hasRetained && host.services().retained().isBacklogged()) {
+            host.thread().schedule(() -> answerWhenStored(answer, true), BACKLOG_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        } else {
+            answer.complete(ResponseProto.getDefaultInstance());
+        }
     }
 
     private CompletableFuture<ResponseProto> onAnnouncement(PeerNode peer, AnnouncementProto news) {

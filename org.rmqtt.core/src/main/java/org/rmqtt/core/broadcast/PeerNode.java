@@ -16,6 +16,7 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.AnnouncementProto;
@@ -241,29 +242,42 @@ final class PeerNode {
         if (retained.hasEnded() || ours != theirs && (compared == null || stands)) {
             repaired = both;
             retained.begin(Map.of());
-            retained.begin(host.services().retained().copies().stream()
-                    .collect(Collectors.toMap(RetainedMessages.Copy::topic, copy -> true)));
+            retained.begin(host.services().retained().topics().stream()
+                    .collect(Collectors.toMap(topic -> topic, topic -> true, (same, again) -> true)));
             retainer.told();
         }
         compared = both;
     }
 
     private CompletionStage<Boolean> retain() {
-        RequestProto.Builder request = request(RequestProto.Kind.RETAIN);
+        RetainedMessages store = host.services().retained();
+        List<String> topics = new ArrayList<>();
+        List<RetainedSlot> slots = new ArrayList<>();
         boolean isAll = retained.take((topic, changed) -> {
-            RetainedProto copy = host.retained().current(topic);
-            if (copy == null || copy.getSerializedSize() > PeerNetwork.MAX_FRAME_BYTES / 2) {
-                return 0;
+            RetainedSlot slot = store.slot(topic);
+            topics.add(topic);
+            if (slot != null) {
+                slots.add(slot);
             }
-            request.addRetained(copy);
-            return copy.getSerializedSize();
+            return slot == null ? topic.length() : slot.weight();
         });
-        return ask(request).thenApply(answer -> {
-            if (answer == null) {
-                retained.end();
-            }
-            return isAll || answer == null;
-        });
+        return store.read(slots, false, host.thread())
+                .thenCompose(found -> {
+                    RequestProto.Builder request = request(RequestProto.Kind.RETAIN);
+                    for (String topic : topics) {
+                        RetainedProto copy = host.retained().current(topic, found.get(topic));
+                        if (copy != null && copy.getSerializedSize() <= PeerNetwork.MAX_FRAME_BYTES / 2) {
+                            request.addRetained(copy);
+                        }
+                    }
+                    return ask(request);
+                })
+                .handle((answer, unreadable) -> {
+                    if (answer == null) {
+                        retained.end();
+                    }
+                    return isAll || answer == null;
+                });
     }
 
     // ---- the queue for it
@@ -334,9 +348,10 @@ final class PeerNode {
                     .setMessage(WireMessages.encode(message))
                     .setGroup(item.group());
             // it is retained there before it is delivered, see RetainedOrder
-            Message newest = message.retain() ? host.services().retained().kept(message.topic()) : null;
+            RetainedSlot newest = message.retain() ? host.services().retained().slot(message.topic()) : null;
             if (message.retain() && (newest == null || newest.number() == message.number())) {
-                Optional.ofNullable(host.retained().current(message.topic())).ifPresent(relayed::setRetained);
+                Optional.ofNullable(host.retained().current(message.topic(), message))
+                        .ifPresent(relayed::setRetained);
             }
             relay.addMessages(relayed);
         }

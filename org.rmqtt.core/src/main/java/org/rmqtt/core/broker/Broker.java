@@ -108,6 +108,7 @@ public final class Broker implements AutoCloseable {
         hooks = new Hooks(env, counters);
         events = new Events(env, counters, hooks, memory);
         memory.notices().countIn(counters);
+        retained.incidents().countIn(counters);
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
         nodeDelivery = new NodeDelivery(env, loops, routing, memory);
         nodeDelivery.setOverride(new PluginStrategies(hooks));
@@ -121,7 +122,7 @@ public final class Broker implements AutoCloseable {
         obligations.start(log, this::willsOf);
         for (SessionLoop loop : loops) {
             LoopDelivery delivery = nodeDelivery.on(loop);
-            delivery.setRetained(retained::current);
+            delivery.setRetained(retained);
             LoopContext context = new LoopContext(services, loop, delivery, counters.page(loop.index()));
             contexts.add(context);
             connections.add(new LoopConnections(context));
@@ -152,7 +153,7 @@ public final class Broker implements AutoCloseable {
                 connections, limits, new NodeAccess(env, hooks, counters, connections, this::subscriptionsOf));
         feeds = new Feeds(nodeId, loops, gate, cluster);
         delayed.replicateTo(feeds.delayed());
-        keptRetained = new PersistentRetained(env, retained);
+        keptRetained = new PersistentRetained(retained);
         PersistentInboxes inboxes =
                 new PersistentInboxes(nodeDelivery, loops, registry, keptClients::sessionOf, cluster.replicas());
         keptClients.whenMoved(() -> {
@@ -221,6 +222,10 @@ public final class Broker implements AutoCloseable {
         } else {
             ticket.whenDone(whenAccepted);
         }
+    }
+
+    boolean isOnLoop() {
+        return loops.stream().anyMatch(SessionLoop::isInside);
     }
 
     LoopContext systemContext() {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -19,6 +20,7 @@ import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.broker.StreamView;
+import org.rmqtt.api.broker.TenantView;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
@@ -42,6 +44,8 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
+import org.rmqtt.core.retain.RetainedScan;
+import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.session.BrokerMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
@@ -188,14 +192,43 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public List<Message> retained(String filter, int offset, int limit) {
+        List<RetainedSlot> page = retainedPage(filter, offset, limit);
+        long unread = page.stream()
+                .filter(slot -> slot.cached() == null)
+                .mapToLong(RetainedSlot::weight)
+                .sum();
+        if (unread > 0 && broker.isOnLoop()) {
+            throw new IllegalStateException(
+                    "retained messages cannot be read from disk on an event loop; use scanRetained");
+        }
+        if (unread > broker.memory().limit() / 2) {
+            throw new IllegalStateException(
+                    "the requested retained messages do not fit in memory (" + unread + " bytes); use scanRetained");
+        }
+        List<Message> found = new ArrayList<>();
+        broker.retained().forEachBlocking(page, found::add);
+        return List.copyOf(found);
+    }
+
+    @Override
+    public CompletionStage<Boolean> scanRetained(String filter, int offset, int limit, Predicate<Message> sink) {
+        List<RetainedSlot> found = retainedPage(filter, offset, limit + 1L);
+        return RetainedScan.of(broker.retained(), found.subList(0, Math.min(limit, found.size())), sink)
+                .thenApply(passed -> passed < found.size());
+    }
+
+    @Override
+    public List<TenantView> tenants() {
+        return TenantViews.of(broker);
+    }
+
+    private List<RetainedSlot> retainedPage(String filter, int offset, long limit) {
         return RetainedPage.of(broker.retained(), filter, broker.env().currentTimeMillis(), offset, limit);
     }
 
     @Override
     public boolean removeRetained(String topic) {
-        boolean existed = !broker.retained()
-                .select(topic, broker.env().currentTimeMillis())
-                .isEmpty();
+        boolean existed = !retainedPage(topic, 0, 1).isEmpty();
         broker.retained().accept(empty(topic));
         return existed;
     }

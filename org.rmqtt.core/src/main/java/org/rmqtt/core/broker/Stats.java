@@ -73,6 +73,9 @@ final class Stats {
         }
         stats.putAll(broker.cluster().gauges());
         stats.putAll(broker.broadcast().gauges());
+        stats.put("retained.bytes", broker.retained().bytes());
+        stats.put("retained.bytes.cached", broker.retained().residentBytes());
+        stats.put("retained.evicted", (long) broker.retained().evicted());
         stats.put("loops.tasks.waiting", broker.waitingTasks());
         stats.put("memory.messages.max", broker.memory().limit());
         stats.put("memory.messages.used", broker.memory().used());

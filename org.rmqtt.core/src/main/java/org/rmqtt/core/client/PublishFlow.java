@@ -32,6 +32,8 @@ import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
+import org.rmqtt.core.retain.RetainRefusal;
+import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.BrokerMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -382,7 +384,10 @@ final class PublishFlow {
             repeated(message, packetId, delaySeconds);
             return;
         }
-        if (qos != QoS.AT_MOST_ONCE && !persistence.hasRoom()) {
+        if (message.retain() && delaySeconds == NOW && !admitRetained(message, qos, packetId)) {
+            return;
+        }
+        if (qos != QoS.AT_MOST_ONCE && !persistence.hasRoom() && !deletesRetained(message)) {
             if (v5 && persistence.isUnwritable()) {
                 refuse(
                         new Incoming(message, qos, packetId, delaySeconds),
@@ -405,6 +410,41 @@ final class PublishFlow {
         } else {
             delay(message, qos, packetId, delaySeconds);
         }
+    }
+
+    /** Refuses a message that cannot be retained if its publisher can be told, and pauses a publisher that outruns the journal. */
+    private boolean admitRetained(Message message, QoS qos, int packetId) {
+        RetainedMessages retained = context.services().retained();
+        boolean isAcknowledged = qos != QoS.AT_MOST_ONCE;
+        RetainRefusal refusal = v5 && isAcknowledged ? context.retainRefusal(message) : null;
+        if (refusal != null && refusal.rejectsPublish()) {
+            retained.incidents().refused(refusal, message);
+            refuse(new Incoming(message, qos, packetId, NOW), ReasonCode.QUOTA_EXCEEDED, refusal.text());
+            return false;
+        }
+        pauseForRetained(retained, !v5 && isAcknowledged && message.payload().length > 0, false);
+        return true;
+    }
+
+    private void pauseForRetained(RetainedMessages retained, boolean needsSpace, boolean isPaused) {
+        boolean isFull = needsSpace && retained.isUnwritable();
+        if (client.isOpen() && (isFull || retained.isBacklogged())) {
+            client.hold(Hold.STORAGE);
+            context.loop()
+                    .schedule(
+                            () -> pauseForRetained(retained, needsSpace, true),
+                            isFull ? STORAGE_POLL_MILLIS : MEMORY_POLL_MILLIS,
+                            TimeUnit.MILLISECONDS);
+        } else if (isPaused) {
+            client.release(Hold.STORAGE);
+        }
+    }
+
+    /** A full journal accepts a deletion, since that frees space. */
+    private boolean deletesRetained(Message message) {
+        return message.retain()
+                && message.payload().length == 0
+                && context.services().retained().current(message.topic()) != null;
     }
 
     /** An allowed message as it is routed: mounted, and addressed. Null if it has been refused. */

@@ -148,11 +148,11 @@ public final class Subscribing {
         String matched = filter.filter().filter();
         long now = session.context().env().currentTimeMillis();
         RetainedReplay replay = new RetainedReplay(services.retained(), filter.options());
-        services.retained().selectSlots(matched, now, replay::add);
-        services.retained().selectSlots(DirectTopics.of(session.clientId(), matched), now, (slot, own) -> {
+        services.retained().select(matched, now, replay::add);
+        services.retained().select(DirectTopics.of(session.clientId(), matched), now, slot -> {
             // behind the prefix a wildcard matches $ too
-            if (Topics.matches(matched, DirectTopics.shown(own).topic())) {
-                replay.add(slot, own);
+            if (Topics.matches(matched, DirectTopics.shown(slot.topic()))) {
+                replay.add(slot);
             }
         });
         if (replay.remaining() > 0) {

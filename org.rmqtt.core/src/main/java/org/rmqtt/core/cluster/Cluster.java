@@ -139,7 +139,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                         witnesses,
                         replica,
                         parts.counters()),
-                message -> copies.current(message.topic()));
+                message -> copies.current(message.topic(), message));
     }
 
     /** The state machine for the log. */

@@ -151,6 +151,7 @@ final class Heartbeat {
                 .setDigestIndex(position[0])
                 .setDigest(position[1])
                 .setRetainedDigest(cluster.parts.retained().digest())
+                .setRetainedRepair(true)
                 .setRetainedSettled(cluster.retainedSync.settle())
                 .setRetainedSuspect(cluster.retainedSync.isSuspect());
     }

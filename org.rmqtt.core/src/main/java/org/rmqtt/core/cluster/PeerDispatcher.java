@@ -17,6 +17,7 @@ import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.RetainedRepairProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +52,16 @@ record PeerDispatcher(
                 delivery.deliverRetained(message, index);
             }
         });
+    }
+
+    @Override
+    public boolean isRetainedBacklogged() {
+        return retained.isBacklogged();
+    }
+
+    @Override
+    public void onRetainedRepair(long fromNode, RetainedRepairProto step) {
+        retained.onRepair(fromNode, step, retainedCopies);
     }
 
     @Override

@@ -1,7 +1,6 @@
 package org.rmqtt.core.cluster;
 
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
@@ -10,30 +9,29 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
-import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.RetainedRepairProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the retained messages of all nodes equal. Each change goes to every node at once; nodes compare digests with every
- * sign of life, and one that finds a difference twice in a row sends all it has, removals included: the newer version
- * wins, so both sides end with the same.
+ * heartbeat, and one that finds a difference twice in a row starts a {@link RetainedRepair}: the newer version wins, so both
+ * sides end with the same.
  */
 final class RetainedSync {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedSync.class);
 
-    private static final int BATCH = 500;
     private static final long PAUSE_MILLIS = 5;
     private static final long REST_NANOS = TimeUnit.SECONDS.toNanos(5);
     /** Nodes that start together have found each other after this time. */
     private static final long SETTLE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
-    /** Retained messages are waited for as long as further ones come at least so often, and not longer than {@link #WAIT_NANOS}. */
+    /** Retained messages are waited for as long as further ones come at least so often. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    /** Publishers can add messages for ever. This limit does not cut short the first repair by another node. */
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(120);
 
     private final RetainedMessages retained;
@@ -43,6 +41,11 @@ final class RetainedSync {
     private final LongSupplier nanos;
     private final OutageClock outage = new OutageClock(RetainedMessages.REMEMBERED_MILLIS);
     private final Map<Long, Comparison> comparisons = new HashMap<>();
+
+    /** The repair that this node is running for each other one. Confined to the loop, as the next field. */
+    private final Map<Long, RetainedRepair> repairs = new HashMap<>();
+
+    private long lastRequest;
     private boolean settled;
 
     /** Whether this node's store must not decide what the cluster retains. */
@@ -52,6 +55,11 @@ final class RetainedSync {
     private long joinedNanos;
     private long grownNanos;
     private int most;
+
+    /** Whether another node has been offering messages since this one joined, and whether one has offered all. */
+    private boolean isBeingRepaired;
+
+    private boolean wasRepaired;
     private volatile boolean whole;
 
     private static final class Comparison {
@@ -60,6 +68,7 @@ final class RetainedSync {
         boolean isSuspect;
         boolean equal;
         int differences;
+        boolean understandsOffers;
         boolean sending;
         long lastSentNanos;
 
@@ -97,6 +106,8 @@ final class RetainedSync {
             settled = false;
             whole = false;
             most = 0;
+            isBeingRepaired = false;
+            wasRepaired = false;
             joinedNanos = nanos.getAsLong();
             grownNanos = joinedNanos;
         }
@@ -138,6 +149,7 @@ final class RetainedSync {
     synchronized void onHeartbeat(long node, HeartbeatProto heartbeat) {
         compare(node, heartbeat.getRetainedDigest(), heartbeat.getRetainedSettled());
         comparisons.get(node).isSuspect = heartbeat.getRetainedSuspect();
+        comparisons.get(node).understandsOffers = heartbeat.getRetainedRepair();
     }
 
     /**
@@ -156,22 +168,78 @@ final class RetainedSync {
         if (comparison.differences >= 2 && !comparison.sending && now - comparison.lastSentNanos > REST_NANOS) {
             comparison.sending = true;
             comparison.lastSentNanos = now;
-            Iterator<Copy> copies = retained.copies().iterator();
-            loop.execute(() -> send(node, comparison, copies));
+            loop.execute(() -> repair(node, comparison));
         }
     }
 
-    private void send(long node, Comparison comparison, Iterator<Copy> copies) {
-        for (int i = 0; i < BATCH && copies.hasNext() && !hub.lanes(loop).isFull(node); i++) {
-            RetainedProto proto = RetainedCopies.encode(copies.next());
-            hub.lanes(loop).send(node, ItemProto.newBuilder().setRetained(proto).build());
-        }
-        if (copies.hasNext() && hub.peer(node) != null) {
-            loop.schedule(() -> send(node, comparison, copies), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        } else {
+    private void repair(long node, Comparison comparison) {
+        RetainedRepair repair = new RetainedRepair(retained, hub, loop, node, () -> ++lastRequest, ended -> {
+            repairs.remove(node, ended);
             synchronized (this) {
                 comparison.sending = false;
             }
+        });
+        RetainedRepair outdated = repairs.put(node, repair);
+        if (outdated != null) {
+            outdated.end();
+        }
+        boolean understandsOffers;
+        synchronized (this) {
+            understandsOffers = comparison.understandsOffers;
+        }
+        repair.start(understandsOffers);
+    }
+
+    boolean isBacklogged() {
+        return retained.isBacklogged();
+    }
+
+    /** Another node has sent a step of its repair, or a reply to one of this node; any thread. */
+    void onRepair(long node, RetainedRepairProto step, RetainedCopies copies) {
+        loop.execute(() -> {
+            if (!step.getReply()) {
+                answer(node, step, copies);
+            } else if (repairs.containsKey(node)) {
+                repairs.get(node).onReply(step);
+            }
+        });
+    }
+
+    /** The reply waits for the journal, which paces the sender. */
+    private void answer(long node, RetainedRepairProto request, RetainedCopies copies) {
+        if (retained.isBacklogged()) {
+            loop.schedule(() -> answer(node, request, copies), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+            return;
+        }
+        RetainedRepairProto.Builder reply = RetainedRepairProto.newBuilder()
+                .setReply(true)
+                .setRequest(request.getRequest())
+                .setWindowBytes(retained.windowBytes());
+        List<Long> digests = request.getDigestsCount() == 0 ? List.of() : retained.bucketDigests();
+        for (int i = 0; i < Math.min(digests.size(), request.getDigestsCount()); i++) {
+            if (digests.get(i) != request.getDigests(i)) {
+                reply.addWanted(i);
+            }
+        }
+        request.getRemovalsList().forEach(removal -> copies.merge(removal, taken -> {}));
+        for (int i = 0; i < request.getOffersCount(); i++) {
+            if (copies.wants(request.getOffers(i))) {
+                reply.addWanted(i);
+            }
+        }
+        if (request.getDigestsCount() == 0) {
+            offered(request.getLast());
+        }
+        hub.lanes(loop)
+                .send(node, ItemProto.newBuilder().setRetainedRepair(reply).build());
+    }
+
+    /** Another node has offered messages, which is progress even if this node has them all. */
+    synchronized void offered(boolean isLast) {
+        if (!wasRepaired) {
+            grownNanos = nanos.getAsLong();
+            wasRepaired = isLast;
+            isBeingRepaired = !isLast;
         }
     }
 
@@ -205,7 +273,7 @@ final class RetainedSync {
             most = retained.count();
             grownNanos = now;
         }
-        boolean late = now - grownNanos > STALL_NANOS || now - joinedNanos > WAIT_NANOS;
+        boolean late = now - grownNanos > STALL_NANOS || !isBeingRepaired && now - joinedNanos > WAIT_NANOS;
         if (late) {
             LOG.warn(
                     "Retained messages may be missing on this node: after {} s it has {}, and no other node reports"

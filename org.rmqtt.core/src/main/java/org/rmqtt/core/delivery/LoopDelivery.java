@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.function.Function;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -19,6 +18,8 @@ import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.routing.FilterRoutes;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
@@ -54,7 +55,7 @@ public final class LoopDelivery {
     private Ticket ticket;
 
     private Forwarder forwarder = Forwarder.NONE;
-    private RetainedOrder order = new RetainedOrder(topic -> null);
+    private RetainedOrder order = new RetainedOrder(topic -> null, slot -> {});
 
     LoopDelivery(
             SessionLoop loop,
@@ -107,8 +108,21 @@ public final class LoopDelivery {
     }
 
     /** Sets what tells the message that is retained for a topic; before the first message. */
-    public void setRetained(Function<String, Message> retained) {
-        order = new RetainedOrder(retained);
+    public void setRetained(RetainedMessages retained) {
+        order = new RetainedOrder(retained::current, slot -> deliverEvicted(retained, slot));
+    }
+
+    /** Reads the newest message of a topic, and lets it follow an older one unless it has been replaced by then. */
+    private void deliverEvicted(RetainedMessages retained, RetainedSlot slot) {
+        long number = slot.number();
+        retained.read(List.of(slot), true, loop::execute)
+                .thenAccept(found -> loop.execute(() -> {
+                    openInbox();
+                    Message newest = found.get(slot.topic());
+                    if (newest != null && newest.number() == number && retained.isCurrent(newest)) {
+                        deliver(newest, cache.match(routing.current(), newest.topic()), Long.MAX_VALUE);
+                    }
+                }));
     }
 
     /** Sets the way to other nodes; on the loop. */

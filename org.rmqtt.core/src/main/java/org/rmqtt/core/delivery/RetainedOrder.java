@@ -6,8 +6,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.retain.RetainedSlot;
 
 /**
  * Lets the last message that clients get of a topic be the one that is retained. Messages of several publishers come to a
@@ -22,7 +24,8 @@ final class RetainedOrder {
     /** The newest message of so many topics is remembered, and of as many before: more than may be under way to a loop. */
     private static final int TOPICS = 16_384;
 
-    private final Function<String, Message> retained;
+    private final Function<String, RetainedSlot> retained;
+    private final Consumer<RetainedSlot> evicted;
     private final Set<String> overtaken = new LinkedHashSet<>();
     private Map<String, Newest> recent = new HashMap<>();
     private Map<String, Newest> before = new HashMap<>();
@@ -32,24 +35,25 @@ final class RetainedOrder {
      *
      * @param removal the message itself if it is the one that has removed what was retained, else null
      */
-    private record Newest(long number, Message removal) {}
+    private record Newest(long number, long createdMillis, Message removal) {}
 
-    /** Asks what is retained for a topic. */
-    RetainedOrder(Function<String, Message> retained) {
+    /** Asks what is retained for a topic; {@code evicted} gets a message that has to follow and must be read first. */
+    RetainedOrder(Function<String, RetainedSlot> retained, Consumer<RetainedSlot> evicted) {
         this.retained = retained;
+        this.evicted = evicted;
     }
 
     /** A message has been delivered on this loop. */
     void delivered(Message message) {
         String topic = message.topic();
-        Message current = retained.apply(topic);
+        RetainedSlot current = retained.apply(topic);
         boolean removes = message.payload().length == 0;
         if (current == null ? removes : current.number() == message.number()) {
-            remember(topic, new Newest(message.number(), removes ? message : null));
+            remember(topic, new Newest(message.number(), message.createdMillis(), removes ? message : null));
             overtaken.remove(topic);
             return;
         }
-        Message newest = deliveredBefore(topic, current);
+        Newest newest = deliveredBefore(topic, current);
         // one that is younger was not retained, because it is too large or one too many
         if (newest != null && message.createdMillis() <= newest.createdMillis()) {
             overtaken.add(topic);
@@ -70,21 +74,28 @@ final class RetainedOrder {
     }
 
     /** The newest message of a topic if this loop has delivered it; null if it is still to come. */
-    private Message deliveredBefore(String topic, Message current) {
+    private Newest deliveredBefore(String topic, RetainedSlot current) {
         Newest newest = recent.getOrDefault(topic, before.get(topic));
         if (newest == null) {
             return null;
         }
-        return current == null ? newest.removal() : newest.number() == current.number() ? current : null;
+        return (current == null ? newest.removal() != null : newest.number() == current.number()) ? newest : null;
     }
 
     /** Takes out the messages that have to follow older ones. */
     List<Message> takeNewest() {
         List<Message> messages = new ArrayList<>();
         for (String topic : overtaken) {
-            Message newest = deliveredBefore(topic, retained.apply(topic));
-            if (newest != null) {
-                messages.add(newest);
+            RetainedSlot current = retained.apply(topic);
+            Newest newest = deliveredBefore(topic, current);
+            if (newest == null) {
+                continue;
+            }
+            Message message = current == null ? newest.removal() : current.cached();
+            if (message == null) {
+                evicted.accept(current);
+            } else if (message.number() == newest.number()) {
+                messages.add(message);
             }
         }
         overtaken.clear();

@@ -27,6 +27,7 @@ public final class EvictedQueue {
     private final NumberQueue numbers = new NumberQueue();
     private long weight;
     private boolean hasShares;
+    long recoveredBytes;
 
     /** An empty queue for a persistent inbox. */
     public EvictedQueue(Inbox inbox) {
@@ -36,6 +37,11 @@ public final class EvictedQueue {
     /** How many messages there are. */
     public int size() {
         return numbers.size();
+    }
+
+    /** The size of the topics and payloads that recovery has left in the journal. */
+    public long recoveredBytes() {
+        return recoveredBytes;
     }
 
     /** Whether there is no message. */

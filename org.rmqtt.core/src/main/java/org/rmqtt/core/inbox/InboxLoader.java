@@ -53,6 +53,9 @@ public final class InboxLoader {
     /** Indexes of the entries in the order of the queue. */
     private int[] queue;
 
+    /** The size of the entries that have not been restored to memory. */
+    private long unrestoredBytes;
+
     /** {@code payload} is null if the message is in the entry. */
     private record Loaded(KeptEntryProto entry, Message payload, boolean isShared) {}
 
@@ -106,6 +109,7 @@ public final class InboxLoader {
         MessageHeader header = known == null ? MessageHeader.parse(entry.getContent()) : known;
         long filterNumber = header.isOnce() || isFailover ? MessageNumbers.of(header.number(), entry.getShare()) : 0;
         index.add(number, entry, filterNumber, header.isOnce());
+        unrestoredBytes += header.size();
     }
 
     private void skip(long number, Exception cause) {
@@ -230,11 +234,15 @@ public final class InboxLoader {
                 InboxEntry entry = InboxEntry.recovered(inbox, number, found.entry(), message, found.isShared());
                 log.records().load(number, entry);
                 entries.add(entry);
+                unrestoredBytes -= MessageHeader.of(message).size();
                 sent += place < mayBeSent ? 1 : 0;
             } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
                 skip(number, e);
                 log.drop(number);
             }
+        }
+        if (evicted != null) {
+            evicted.recoveredBytes = unrestoredBytes;
         }
         int lastPacketId =
                 released.isEmpty() ? 0 : released.get(released.size() - 1).packetId();

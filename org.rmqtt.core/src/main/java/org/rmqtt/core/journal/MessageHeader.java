@@ -14,8 +14,9 @@ import org.rmqtt.wire.MessageProto;
  * topic, and two nodes may publish the same will.
  *
  * @param isOnce see {@link #isOnce(Message)}
+ * @param size of the topic and the payload
  */
-public record MessageHeader(long number, long createdMillis, int topicHash, boolean isOnce) {
+public record MessageHeader(long number, long createdMillis, int topicHash, boolean isOnce, int size) {
     /** Whether a session must receive a message only once: a QoS 2 message, or a will, which several nodes may publish. */
     public static boolean isOnce(Message message) {
         return message.qos() == QoS.EXACTLY_ONCE || message.origin().kind() == Origin.Kind.LASTWILL;
@@ -24,7 +25,11 @@ public record MessageHeader(long number, long createdMillis, int topicHash, bool
     /** The header of a message. */
     public static MessageHeader of(Message message) {
         return new MessageHeader(
-                message.number(), message.createdMillis(), message.topic().hashCode(), isOnce(message));
+                message.number(),
+                message.createdMillis(),
+                message.topic().hashCode(),
+                isOnce(message),
+                message.topic().length() + message.payload().length);
     }
 
     /** The header of an encoded message; the payload is not copied. */
@@ -35,6 +40,10 @@ public record MessageHeader(long number, long createdMillis, int topicHash, bool
         boolean isOnce = proto.getQos() == QoS.EXACTLY_ONCE.value()
                 || WireMessages.decode(proto.getOrigin()).kind() == Origin.Kind.LASTWILL;
         return new MessageHeader(
-                proto.getNumber(), proto.getCreatedMillis(), proto.getTopic().hashCode(), isOnce);
+                proto.getNumber(),
+                proto.getCreatedMillis(),
+                proto.getTopic().hashCode(),
+                isOnce,
+                proto.getTopic().length() + proto.getPayload().size());
     }
 }

@@ -91,7 +91,14 @@ final class ItemIntake {
             }
             case BARRIER -> hub.items().onBarrier(node, lane, item.getBarrier(), lanes.delivery());
             case SESSION -> LOG.debug("Ignored the content of a session that node {} has lost in a conflict", node);
-            case RETAINED -> hub.items().onRetained(item.getRetained(), item.getIndex(), lanes.delivery());
+            case RETAINED -> {
+                hub.items().onRetained(item.getRetained(), item.getIndex(), lanes.delivery());
+                if (hub.items().isRetainedBacklogged()) {
+                    more.run();
+                    lanes.delivery().persistence().journal().whenKept(done);
+                }
+            }
+            case RETAINED_REPAIR -> hub.items().onRetainedRepair(node, item.getRetainedRepair());
             case SETTLED -> settled(item.getSettled());
             case COPIES -> {
                 hub.items().onCopies(item.getCopies());

@@ -8,6 +8,7 @@ import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.RetainedRepairProto;
 
 /** Takes what other nodes send beside messages. */
 public interface PeerItems {
@@ -25,6 +26,14 @@ public interface PeerItems {
      * @param index the routing index of the sender; 0 for a copy of something older
      */
     void onRetained(RetainedProto retained, long index, LoopDelivery delivery);
+
+    /** Whether changes of retained messages come faster than the journal writes them. */
+    default boolean isRetainedBacklogged() {
+        return false;
+    }
+
+    /** A step of the anti-entropy of retained messages; on the lane's loop. */
+    default void onRetainedRepair(long fromNode, RetainedRepairProto step) {}
 
     /** Changes of inboxes that this node keeps copies of; on the lane's loop. */
     void onCopies(CopiesProto copies);

@@ -9,6 +9,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.RetainedOfferProto;
 import org.rmqtt.wire.RetainedProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +31,38 @@ public final class RetainedCopies {
         this.counters = counters;
     }
 
-    /** A topic as it is now, for other nodes; null if nothing is known of it. */
-    public RetainedProto current(String topic) {
-        Copy copy = retained.copy(topic);
+    /** A topic as it is now, for other nodes; null if {@link RetainedMessages#copy} is. */
+    public RetainedProto current(String topic, Message known) {
+        Copy copy = retained.copy(topic, known);
         return copy == null ? null : encode(copy);
+    }
+
+    /** Whether this node wants the message of an offer. One from the future is wanted, so that {@link #merge} reports it. */
+    public boolean wants(RetainedOfferProto offer) {
+        return isTooFarAhead(offer.getVersionTime())
+                || retained.wants(new RetainedMessages.Offer(
+                        offer.getTopic(),
+                        offer.getVersionTime(),
+                        offer.getVersionNode(),
+                        offer.getNumber(),
+                        offer.getCreatedMillis(),
+                        offer.getWeight()));
+    }
+
+    /** An offer for other nodes. */
+    public static RetainedOfferProto encode(RetainedMessages.Offer offer) {
+        return RetainedOfferProto.newBuilder()
+                .setTopic(offer.topic())
+                .setVersionTime(offer.versionTime())
+                .setVersionNode(offer.versionNode())
+                .setNumber(offer.number())
+                .setCreatedMillis(offer.createdMillis())
+                .setWeight(offer.weight())
+                .build();
+    }
+
+    private boolean isTooFarAhead(long versionTime) {
+        return (versionTime >>> COUNTER_BITS) > env.currentTimeMillis() + MAX_AHEAD_MILLIS;
     }
 
     /** A topic for other nodes. */
@@ -50,7 +79,7 @@ public final class RetainedCopies {
 
     /** Takes in a change of another node; {@code taken} gets its message if that is retained from now on. */
     public void merge(RetainedProto proto, Consumer<Message> taken) {
-        if ((proto.getVersionTime() >>> COUNTER_BITS) > env.currentTimeMillis() + MAX_AHEAD_MILLIS) {
+        if (isTooFarAhead(proto.getVersionTime())) {
             counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
             LOG.warn(
                     "Rejected the retained message for {} from node {}: that node's clock is more than a minute ahead",
@@ -60,17 +89,11 @@ public final class RetainedCopies {
         }
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
-            switch (retained.merge(
-                    new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode()))) {
-                case TAKEN -> {
-                    counters.add(Counter.RETAINED_REPLICATED);
-                    if (message != null) {
-                        taken.accept(message);
-                    }
-                }
-                case REFUSED -> counters.add(Counter.RETAINED_REFUSED);
-                case KNOWN -> {
-                    // the same change has come on another way
+            Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
+            if (retained.merge(copy) == RetainedMessages.Merged.TAKEN) {
+                counters.add(Counter.RETAINED_REPLICATED);
+                if (message != null) {
+                    taken.accept(message);
                 }
             }
         } catch (InvalidProtocolBufferException e) {

@@ -1,84 +1,51 @@
 package org.rmqtt.core.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import org.rmqtt.api.journal.Journal;
-import org.rmqtt.api.journal.JournalRecord;
-import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.store.RetainStore;
-import org.rmqtt.core.env.Environment;
+import java.util.Arrays;
+import java.util.function.LongConsumer;
 import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.retain.RetainedJournal;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.wire.WireEntries;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.KeptProto;
 
-/**
- * The store of retained messages that the broker has itself: the journal of the node, unless a plug-in brings a store or the
- * settings want none. Any thread.
- */
-public final class PersistentRetained implements PersistentPart, RetainStore {
-    private final Environment env;
-    private final RetainedMessages retained;
+/** Persists retained messages in the node's journal, unless a plug-in brings a store or the settings want none. Any thread. */
+public final class PersistentRetained implements PersistentPart {
+    private static final long[] NO_RECORDS = {};
 
-    /** The record of each topic. */
-    private final Map<String, Long> records = new ConcurrentHashMap<>();
+    private final RetainedJournal retained;
 
-    /** What an earlier process has kept, by topic. Confined to the thread that brings the journal. */
-    private final Map<String, Earlier> earlier = new LinkedHashMap<>();
+    /** Null unless a journal is being scanned. Confined to the threads that bring the journal, as the next field. */
+    private RetainedJournal.Recovery recovery;
 
-    /** Its records that are out of date. */
-    private final List<Long> outdated = new ArrayList<>();
+    private long[] surviving = NO_RECORDS;
 
-    private volatile Journal journal;
-
-    /** Guarded by this, as the next ones. */
-    private boolean serves;
-
+    /** Guarded by this, as the next field. */
     private boolean isWanted = true;
+
     private boolean isReplaced;
 
-    private record Earlier(long number, Message message) {}
-
-    /** Keeps these messages as soon as there is a journal. */
-    public PersistentRetained(Environment env, RetainedMessages retained) {
-        this.env = env;
-        this.retained = retained;
+    /** Persists these messages as soon as there is a journal. */
+    public PersistentRetained(RetainedMessages retained) {
+        this.retained = retained.journal();
     }
 
-    // ---- who keeps them
-
-    /** Whether the settings want them to be kept. */
+    /** Whether the settings want them to be persisted. May block. */
     public synchronized void setWanted(boolean wanted) {
         isWanted = wanted;
-        arrange();
+        retained.setPersistent(isWanted && !isReplaced);
     }
 
-    /** A store of a plug-in has all that there is and takes the place of this one, or there is none any more. */
+    /** A store of a plug-in has all that there is and takes the place of this one, or there is none any more. May block. */
     public synchronized void setReplaced(boolean replaced) {
         isReplaced = replaced;
-        arrange();
+        retained.setPersistent(isWanted && !isReplaced);
     }
 
-    private void arrange() {
-        boolean should = journal != null && isWanted && !isReplaced;
-        if (should && !serves) {
-            serves = true;
-            retained.useOwn(this);
-        } else if (!should && serves) {
-            serves = false;
-            retained.useOwn(null);
-            records.keySet().forEach(this::forget);
-        }
+    @Override
+    public void beginScan(JournalAttachment journal) {
+        recovery = retained.recovery();
     }
-
-    // ---- the journal comes and goes
 
     @Override
     public boolean take(long number, KeptProto record) {
@@ -86,12 +53,7 @@ public final class PersistentRetained implements PersistentPart, RetainStore {
             return false;
         }
         try {
-            Message message = WireMessages.decode(record.getRetained());
-            Earlier older = earlier.remove(message.topic());
-            if (older != null) {
-                outdated.add(older.number());
-            }
-            earlier.put(message.topic(), new Earlier(number, message));
+            recovery.add(number, WireMessages.decode(record.getRetained()));
             return true;
         } catch (InvalidProtocolBufferException e) {
             return false;
@@ -99,96 +61,26 @@ public final class PersistentRetained implements PersistentPart, RetainStore {
     }
 
     @Override
-    public synchronized void restore(JournalAttachment newJournal) {
-        journal = newJournal;
-        outdated.forEach(newJournal::drop);
-        outdated.clear();
-        arrange();
-        // nobody wanted them
-        earlier.values().forEach(each -> newJournal.drop(each.number()));
-        earlier.clear();
+    public void restore(JournalAttachment journal) {
+        retained.restore(journal, recovery);
+        recovery = null;
     }
 
     @Override
-    public synchronized void begin(JournalAttachment newJournal) {
-        outdated.clear();
-        earlier.clear();
-        records.clear();
-        journal = newJournal;
-        arrange();
+    public void stay(JournalAttachment journal, LongConsumer records) {
+        recovery = null;
+        surviving = retained.surviving(journal::hasLost);
+        Arrays.stream(surviving).forEach(records);
     }
 
     @Override
-    public synchronized void end() {
-        if (serves) {
-            serves = false;
-            retained.useOwn(null);
-        }
-        journal = null;
-    }
-
-    // ---- as a store
-
-    @Override
-    public void load(Consumer<Message> sink) {
-        long now = env.currentTimeMillis();
-        earlier.values().removeIf(each -> {
-            boolean lives = !each.message().isExpired(now);
-            if (lives) {
-                // one that has been retained meanwhile is newer
-                lives = records.putIfAbsent(each.message().topic(), each.number()) == null;
-                sink.accept(each.message());
-            }
-            return lives;
-        });
+    public void begin(JournalAttachment journal) {
+        retained.resume(journal, surviving);
+        surviving = NO_RECORDS;
     }
 
     @Override
-    public void store(Message message) {
-        keepCurrent(message.topic());
-    }
-
-    @Override
-    public void remove(String topic) {
-        keepCurrent(topic);
-    }
-
-    /** Two loops may tell of changes of a topic in another order than they made them; what is there now counts. */
-    private void keepCurrent(String topic) {
-        Journal current = journal;
-        if (current != null) {
-            records.compute(topic, (same, old) -> {
-                Message message = retained.kept(topic);
-                Long number = message == null ? null : (Long) current.append(record(message));
-                if (old != null) {
-                    current.drop(old);
-                }
-                return number;
-            });
-        }
-    }
-
-    private void forget(String topic) {
-        Journal current = journal;
-        records.computeIfPresent(topic, (same, old) -> {
-            if (current != null) {
-                current.drop(old);
-            }
-            return null;
-        });
-    }
-
-    private static JournalRecord record(Message message) {
-        return new JournalRecord() {
-            @Override
-            public byte[] bytes() {
-                return WireEntries.retained(message);
-            }
-
-            @Override
-            public int weight() {
-                return Weight.of(message);
-            }
-        };
+    public void end() {
+        retained.detach();
     }
 }

@@ -1,27 +1,51 @@
 package org.rmqtt.core.retain;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BiConsumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.retain.RetainedVersions.Version;
 
 /**
- * The retained messages in memory. Reading never waits; writers take turns for as long as one change of a tree takes. A
- * store behind it, if there is one, is told of each change and gives back what it has when it comes.
+ * The retained messages of a node. The index is in memory and is matched without a lock; a message is in memory too, or must be
+ * {@linkplain #read read} from the journal. Writers hold this object's lock for one change. A plug-in's store, if there is one, is told
+ * of each change and gives back what it has when it comes.
  */
 public final class RetainedMessages {
     /** How long a removal is remembered: one hour. */
     public static final long REMEMBERED_MILLIS = 3_600_000;
+
+    /** Topics are hashed into so many buckets, whose digests nodes compare to find their differences. */
+    public static final int BUCKETS = 1024;
+
+    /** The versions of so many refused messages of other nodes are remembered. Further ones keep the digests different. */
+    static final int MAX_WITHHELD = 20_000;
+
+    /** Refused messages are requested again when this fraction of the memory budget is available for them. */
+    private static final int RETRY_DIVISOR = 16;
+
+    private static final int WINDOW_DIVISOR = 64;
+    private static final int BATCH_MESSAGES = 256;
+    private static final int BATCH_BYTES = 512 * 1024;
+
+    /** How long a thread that may block waits for one batch. */
+    private static final long READ_TIMEOUT_MILLIS = 30_000;
 
     private final Environment env;
     private final MemoryBudget budget;
@@ -29,14 +53,19 @@ public final class RetainedMessages {
     private final long startMillis;
 
     private final RetainedTree trie;
-    /** Messages of other nodes that are one too many here, without their payloads. */
-    private final Map<String, Message> withheld = new HashMap<>();
+    private final RetainedPayloads payloads;
+    private final RetainedReader reader;
+    private final RetainedIncidents incidents;
+    private final RetainedJournal journal;
 
-    /** Topics that a store brought whose removal may be forgotten by now: other nodes are not told of them. */
-    private final Set<String> doubtful = new HashSet<>();
+    /** When each message of another node expires that this node has refused. */
+    private final Map<String, Long> withheld = new HashMap<>();
 
-    /** Whether some of them are withheld for want of memory. */
+    /** Whether some of them are withheld for want of memory or disk space. */
     private boolean isStarved;
+
+    /** How many slots are doubtful. Each heartbeat asks for them, and must not walk the index for none. */
+    private volatile int doubtful;
 
     private RetainedVersions versions;
     private long ownNode;
@@ -44,10 +73,6 @@ public final class RetainedMessages {
     private volatile RetainSettings settings = RetainSettings.DEFAULT;
     private volatile boolean available = true;
     private volatile RetainStore store;
-
-    /** The broker's own, which is told of the same changes. */
-    private volatile RetainStore own;
-
     private volatile Consumer<Throwable> onStoreFailure = failure -> {};
 
     /** None yet; they take from a budget. */
@@ -56,6 +81,10 @@ public final class RetainedMessages {
         this.budget = budget;
         this.startMillis = env.currentTimeMillis();
         this.trie = new RetainedTree(budget);
+        this.payloads = new RetainedPayloads(this, budget);
+        this.reader = new RetainedReader(this, payloads, this::lose);
+        this.incidents = new RetainedIncidents(env, budget);
+        this.journal = new RetainedJournal(env, this, trie, payloads, reader);
     }
 
     /** What became of a retained PUBLISH. */
@@ -64,7 +93,7 @@ public final class RetainedMessages {
         STORED,
         /** There is none any more. */
         REMOVED,
-        /** It is too large, one too many, or there is no memory for it; it is routed but not kept. */
+        /** It is not retained, for a {@link RetainRefusal}. */
         REFUSED,
         /** Retained messages are switched off; it is routed like any other. */
         UNAVAILABLE
@@ -74,10 +103,20 @@ public final class RetainedMessages {
     public enum Merged {
         /** It is newer than what was known, and is kept. */
         TAKEN,
-        /** It is newer than what was known, but its message is one too many here. */
+        /** It is newer than what was known, but this node cannot store its message. */
         REFUSED,
         /** It is not newer than what is known. */
         KNOWN
+    }
+
+    /** Where refusals and losses are reported. */
+    public RetainedIncidents incidents() {
+        return incidents;
+    }
+
+    /** Attaches and detaches the journal. */
+    public RetainedJournal journal() {
+        return journal;
     }
 
     /** Changes the limits; any thread. */
@@ -90,7 +129,7 @@ public final class RetainedMessages {
     private synchronized void askAgain() {
         isStarved = false;
         if (versions != null) {
-            versions.forgetIf((topic, version) -> withheld.containsKey(topic));
+            withheld.keySet().forEach(versions::forget);
             withheld.clear();
         }
     }
@@ -116,30 +155,137 @@ public final class RetainedMessages {
         if (!available) {
             return Outcome.UNAVAILABLE;
         }
-        RetainSettings now = settings;
         if (message.payload().length == 0) {
             remove(message.topic());
             return Outcome.REMOVED;
         }
-        Message kept = withLifetime(message, now);
-        Outcome outcome = put(kept, now);
-        if (outcome == Outcome.STORED) {
+        Message kept = withLifetime(message, settings.ttlSeconds());
+        RetainRefusal refusal = put(kept);
+        if (refusal == null) {
             tell(current -> current.store(kept));
-            return outcome;
+            return Outcome.STORED;
         }
-        if (outcome == Outcome.REMOVED) {
-            tell(current -> current.remove(kept.topic()));
-        }
-        noticeIfNoMemory(kept);
+        refuse(kept, refusal);
         return Outcome.REFUSED;
     }
 
-    /** Outside the lock, since it may write to the log. */
-    private void noticeIfNoMemory(Message refused) {
-        if (!trie.hasRoomFor(refused)) {
-            budget.notices().notRetained(refused.topic(), refused.origin().clientId());
+    /** Reports a message that is delivered but not retained, and removes the outdated one that it was to replace. */
+    public void refuse(Message message, RetainRefusal refusal) {
+        if (trie.slot(message.topic()) != null) {
+            remove(message.topic());
+        }
+        incidents.refused(refusal, message);
+    }
+
+    /** Why a message should not be accepted from a publisher that can retry; null if it would be retained now. */
+    public synchronized RetainRefusal refusalOf(Message message) {
+        return message.payload().length == 0 ? null : refusalOf(message, trie.slot(message.topic()), false);
+    }
+
+    private RetainRefusal refusalOf(Message message, RetainedSlot old, boolean mayOverdraw) {
+        return message.payload().length > settings.maxPayloadBytes()
+                ? RetainRefusal.PAYLOAD_SIZE
+                : refusalOf(message.topic(), Weight.of(message), old, mayOverdraw);
+    }
+
+    private RetainRefusal refusalOf(String topic, int weight, RetainedSlot old, boolean mayOverdraw) {
+        int maxMessages = settings.maxMessages();
+        if (old == null && maxMessages > 0 && trie.count() >= maxMessages) {
+            return RetainRefusal.COUNT;
+        }
+        if (!payloads.hasStorageFor(weight - (old == null ? 0 : old.weight()), mayOverdraw)) {
+            return RetainRefusal.STORAGE;
+        }
+        return payloads.hasMemoryFor(topic, weight, old) ? null : RetainRefusal.MEMORY;
+    }
+
+    /** Whether sources of retained messages must wait for the journal to catch up; never waits. */
+    public boolean isBacklogged() {
+        return payloads.isBacklogged();
+    }
+
+    /** How many bytes one other node may send before it waits for the journal of this one. */
+    public long windowBytes() {
+        return budget.limit() / WINDOW_DIVISOR;
+    }
+
+    /** Whether retained messages are persisted in a journal that is full or has failed; never waits. */
+    public boolean isUnwritable() {
+        return payloads.isUnwritable();
+    }
+
+    private synchronized RetainRefusal put(Message message) {
+        RetainedSlot old = trie.slot(message.topic());
+        RetainRefusal refusal = refusalOf(message, old, true);
+        if (refusal == null) {
+            changed(message.topic(), store(message, old));
+        }
+        return refusal;
+    }
+
+    private void remove(String topic) {
+        synchronized (this) {
+            delete(trie.slot(topic));
+            changed(topic, null);
+        }
+        // the store may have one that there was no room for here
+        tell(current -> current.remove(topic));
+    }
+
+    /** Puts a message into the slot of its topic, or into a new one if that is null. */
+    private RetainedSlot store(Message message, RetainedSlot old) {
+        RetainedSlot slot = old == null ? new RetainedSlot(message) : old;
+        if (old == null) {
+            trie.add(slot);
+            payloads.added(slot);
+        } else {
+            int oldWeight = old.weight();
+            boolean wasEvicted = old.isEvicted();
+            trie.replace(old, message);
+            payloads.replaced(old, oldWeight, wasEvicted);
+        }
+        setDoubtful(slot, false);
+        payloads.trim();
+        return slot;
+    }
+
+    /** Removes a slot with its record and its version; nothing happens for null. */
+    private void delete(RetainedSlot slot) {
+        if (slot != null && !slot.isRemoved()) {
+            if (versions != null) {
+                versions.forget(slot);
+            }
+            setDoubtful(slot, false);
+            payloads.removing(slot);
+            trie.remove(slot);
         }
     }
+
+    /** Removes messages whose records are gone, without tombstones, so that other nodes send them again. Under the lock. */
+    void lose(List<RetainedSlot> lost) {
+        lost.forEach(this::delete);
+        incidents.lost(lost.size(), lost.get(lost.size() - 1).topic());
+    }
+
+    /** Adds a message that was persisted earlier, for a topic that has none. Under the lock. */
+    void recover(RetainedSlot slot) {
+        trie.add(slot);
+        payloads.added(slot);
+        if (env.currentTimeMillis() - slot.createdMillis() > REMEMBERED_MILLIS) {
+            setDoubtful(slot, true);
+        } else if (versions != null) {
+            know(slot, versionOf(slot));
+        }
+    }
+
+    private static Message withLifetime(Message message, long ttlSeconds) {
+        MessageProperties properties = message.properties();
+        return ttlSeconds == 0 || properties.hasExpiry()
+                ? message
+                : message.withProperties(properties.withExpiry(ttlSeconds));
+    }
+
+    // ---- the store of a plug-in
 
     /**
      * Uses a store from now on: takes what it has, and gives it what it has not. It may block.
@@ -150,60 +296,33 @@ public final class RetainedMessages {
     public void use(RetainStore newStore, Consumer<Throwable> onFailure) {
         onStoreFailure = onFailure;
         store = newStore;
-        if (newStore != null) {
-            exchange(newStore);
-        }
-    }
-
-    /** Uses a store of the broker itself from now on, beside the other; as {@link #use}. */
-    public void useOwn(RetainStore newStore) {
-        own = newStore;
-        if (newStore != null) {
-            exchange(newStore);
-        }
-    }
-
-    private void exchange(RetainStore newStore) {
-        Set<String> known = new HashSet<>();
+        Set<RetainedSlot> loaded = new HashSet<>();
+        tell(newStore, kept -> kept.load(message -> putIfAbsent(message, loaded)));
         tell(
                 newStore,
-                kept -> kept.load(message -> {
-                    putIfAbsent(message);
-                    if (trie.get(message.topic()) == message) {
-                        known.add(message.topic());
-                    }
+                kept -> forEachBlocking(trie.list(slot -> !loaded.contains(slot)), message -> {
+                    tell(kept, same -> same.store(message));
+                    return true;
                 }));
-        trie.forEach(message -> {
-            if (!known.contains(message.topic())) {
-                tell(newStore, kept -> kept.store(message));
-            }
-        });
     }
 
-    private void putIfAbsent(Message message) {
-        if (!trie.hasRoomFor(message)) {
-            noticeIfNoMemory(message);
-            return;
-        }
+    private void putIfAbsent(Message message, Set<RetainedSlot> loaded) {
         synchronized (this) {
-            if (trie.get(message.topic()) != null) {
+            if (trie.slot(message.topic()) != null) {
                 return;
             }
-            trie.put(message);
-            if (env.currentTimeMillis() - message.createdMillis() > REMEMBERED_MILLIS) {
-                doubtful.add(message.topic());
-            } else if (versions != null) {
-                versions.put(message.topic(), versionOf(message));
+            if (payloads.hasMemoryFor(message.topic(), Weight.of(message), null)) {
+                RetainedSlot slot = new RetainedSlot(message);
+                recover(slot);
+                loaded.add(slot);
+                payloads.trim();
+                return;
             }
         }
-    }
-
-    private RetainedVersions.Version versionOf(Message message) {
-        return new RetainedVersions.Version(RetainedVersions.timeOf(message.createdMillis()), ownNode, false);
+        incidents.refused(RetainRefusal.MEMORY, message);
     }
 
     private void tell(Consumer<RetainStore> what) {
-        tell(own, what);
         tell(store, what);
     }
 
@@ -217,13 +336,6 @@ public final class RetainedMessages {
         }
     }
 
-    private static Message withLifetime(Message message, RetainSettings settings) {
-        MessageProperties properties = message.properties();
-        return settings.ttlSeconds() == 0 || properties.hasExpiry()
-                ? message
-                : message.withProperties(properties.withExpiry(settings.ttlSeconds()));
-    }
-
     // ---- copies on other nodes
 
     /**
@@ -235,17 +347,32 @@ public final class RetainedMessages {
      */
     public record Copy(String topic, Message message, long versionTime, long versionNode) {}
 
+    /** What another node needs to know to decide whether it wants the message of a topic. */
+    public record Offer(
+            String topic, long versionTime, long versionNode, long number, long createdMillis, int weight) {}
+
     /** From now on each change has a version, so that other nodes can have copies. What is there has that of its creation. */
     public synchronized void replicate(long nodeId) {
         ownNode = nodeId;
         if (versions == null) {
             versions = new RetainedVersions();
-            trie.forEach(message -> {
-                if (!doubtful.contains(message.topic())) {
-                    versions.put(message.topic(), versionOf(message));
+            trie.forEach(slot -> {
+                if (!slot.isDoubtful) {
+                    versions.put(slot, versionOf(slot));
                 }
             });
         }
+    }
+
+    private void setDoubtful(RetainedSlot slot, boolean isDoubtful) {
+        if (slot.isDoubtful != isDoubtful) {
+            slot.isDoubtful = isDoubtful;
+            doubtful += isDoubtful ? 1 : -1;
+        }
+    }
+
+    private Version versionOf(RetainedSlot slot) {
+        return new Version(RetainedVersions.timeOf(slot.createdMillis()), ownNode, false);
     }
 
     /** Sets who gets the topic of each change that this node makes; under the lock of this. */
@@ -255,18 +382,18 @@ public final class RetainedMessages {
 
     /** The store may be outdated: what it brought counts only if other nodes have it too. Right after {@link #replicate}. */
     public synchronized void doubtStore() {
-        trie.forEach(message -> {
-            if (message.createdMillis() < startMillis) {
-                doubtful.add(message.topic());
-                versions.forget(message.topic());
+        trie.forEach(slot -> {
+            if (slot.createdMillis() < startMillis) {
+                setDoubtful(slot, true);
+                versions.forget(slot);
             }
         });
     }
 
     /** Nobody knows better: what a store brought counts like everything else, and other nodes are told of it. */
     public synchronized void trustStore() {
-        if (versions != null) {
-            List.copyOf(doubtful).forEach(topic -> know(topic, versionOf(trie.get(topic))));
+        if (versions != null && doubtful > 0) {
+            trie.list(slot -> slot.isDoubtful).forEach(slot -> know(slot, versionOf(slot)));
         }
     }
 
@@ -276,86 +403,7 @@ public final class RetainedMessages {
      * @return how many messages it was
      */
     public int discardDoubtful() {
-        List<String> gone;
-        synchronized (this) {
-            gone = List.copyOf(doubtful);
-            doubtful.clear();
-            gone.forEach(trie::remove);
-        }
-        gone.forEach(topic -> tell(current -> current.remove(topic)));
-        return gone.size();
-    }
-
-    /** A topic as it is now; null if nothing is known of it, or its message is not kept here. */
-    public synchronized Copy copy(String topic) {
-        RetainedVersions.Version version = versions == null ? null : versions.of(topic);
-        return version == null || withheld.containsKey(topic)
-                ? null
-                : new Copy(topic, trie.get(topic), version.time(), version.node());
-    }
-
-    /** All topics, removed ones included, without those whose message is not kept here. */
-    public synchronized List<Copy> copies() {
-        List<Copy> copies = new ArrayList<>();
-        if (versions != null) {
-            versions.all().forEach((topic, version) -> {
-                if (!withheld.containsKey(topic)) {
-                    copies.add(new Copy(
-                            topic, version.removed() ? null : trie.get(topic), version.time(), version.node()));
-                }
-            });
-        }
-        return copies;
-    }
-
-    /** Equal on nodes that have the same messages in the same versions. */
-    public synchronized long digest() {
-        return versions == null ? 0 : versions.digest();
-    }
-
-    /**
-     * Takes in a change of another node if it is newer than what is known. Of a message that is one too many only the version
-     * is known from then on.
-     */
-    public Merged merge(Copy copy) {
-        Message message = copy.message();
-        boolean refused;
-        synchronized (this) {
-            if (versions == null) {
-                return Merged.KNOWN;
-            }
-            RetainedVersions.Version theirs =
-                    new RetainedVersions.Version(copy.versionTime(), copy.versionNode(), message == null);
-            if (doubtful.contains(copy.topic()) && !theirs.isNewerThan(versionOf(trie.get(copy.topic())))) {
-                know(copy.topic(), versionOf(trie.get(copy.topic())));
-            }
-            if (!theirs.isNewerThan(versions.of(copy.topic()))) {
-                return Merged.KNOWN;
-            }
-            know(copy.topic(), theirs);
-            boolean hasMemory = message == null || trie.hasRoomFor(message);
-            isStarved |= !hasMemory;
-            refused = !hasMemory || message != null && isFull(copy.topic(), settings);
-            if (refused) {
-                withheld.put(copy.topic(), message.withPayload(new byte[0]));
-            }
-            if (refused || message == null) {
-                trie.remove(copy.topic());
-            } else {
-                trie.put(message);
-            }
-        }
-        tell(current -> {
-            if (refused || message == null) {
-                current.remove(copy.topic());
-            } else {
-                current.store(message);
-            }
-        });
-        if (refused) {
-            noticeIfNoMemory(message);
-        }
-        return refused ? Merged.REFUSED : Merged.TAKEN;
+        return doubtful == 0 ? 0 : discard(slot -> slot.isDoubtful);
     }
 
     /**
@@ -365,160 +413,365 @@ public final class RetainedMessages {
      * @return how many messages it was
      */
     public int discardBefore(long millis) {
-        List<String> gone = new ArrayList<>();
+        long before = RetainedVersions.timeOf(millis);
         synchronized (this) {
             if (versions == null) {
                 return 0;
             }
-            long before = RetainedVersions.timeOf(millis);
-            versions.forgetIf((topic, version) -> {
-                boolean old = !version.removed() && version.time() < before;
-                if (old) {
-                    withheld.remove(topic);
-                }
-                if (old && trie.remove(topic)) {
-                    gone.add(topic);
-                }
-                return old;
-            });
+            versions.forgetIf((topic, version) -> version.time() < before && withheld.remove(topic) != null);
         }
-        gone.forEach(topic -> tell(current -> current.remove(topic)));
+        return discard(slot -> slot.hasVersion && slot.versionTime < before);
+    }
+
+    private int discard(Predicate<RetainedSlot> which) {
+        List<RetainedSlot> gone;
+        synchronized (this) {
+            gone = trie.list(which);
+            gone.forEach(this::delete);
+        }
+        gone.forEach(slot -> tell(current -> current.remove(slot.topic())));
         return gone.size();
     }
 
-    private boolean isFull(String topic, RetainSettings limits) {
-        return limits.maxMessages() > 0 && trie.count() >= limits.maxMessages() && trie.get(topic) == null;
+    /**
+     * A topic as it is now.
+     *
+     * @param known a message of the topic that the caller has, or null; it stands in for the retained one if that is the same
+     * @return null if nothing is known of the topic, or if its message is withheld or must be {@linkplain #read read} first
+     */
+    public synchronized Copy copy(String topic, Message known) {
+        RetainedSlot slot = trie.slot(topic);
+        Version version = versions == null ? null : versions.of(topic, slot);
+        if (version == null) {
+            return null;
+        }
+        if (version.removed()) {
+            return new Copy(topic, null, version.time(), version.node());
+        }
+        Message message = slot == null ? null : slot.cached();
+        if (message == null && slot != null && known != null && slot.holds(known)) {
+            long expires = slot.expiresMillis();
+            message = withLifetime(known, expires == RetainedSlot.NEVER ? 0 : (expires - slot.createdMillis()) / 1000);
+        }
+        return message == null || !slot.hasVersion ? null : new Copy(topic, message, version.time(), version.node());
     }
 
-    private void changed(String topic, boolean removed) {
-        doubtful.remove(topic);
+    /** The message of a topic as it is offered to other nodes; null if there is none to offer. */
+    public synchronized Offer offer(String topic) {
+        RetainedSlot slot = trie.slot(topic);
+        return slot == null || !slot.hasVersion
+                ? null
+                : new Offer(
+                        topic, slot.versionTime, slot.versionNode, slot.number(), slot.createdMillis(), slot.weight());
+    }
+
+    /** The topics of which other nodes may be told, removed ones included. */
+    public List<String> topics() {
+        BitSet all = new BitSet();
+        all.set(0, BUCKETS);
+        return topics(all);
+    }
+
+    /** The same in some buckets. The index is walked without the lock; a change in the meantime is sent by its publisher. */
+    public List<String> topics(BitSet buckets) {
+        List<String> topics = new ArrayList<>();
+        synchronized (this) {
+            if (versions == null || buckets.isEmpty()) {
+                return topics;
+            }
+            versions.withoutSlot().forEach((topic, version) -> {
+                if (version.removed() && buckets.get(RetainedVersions.bucketOf(topic))) {
+                    topics.add(topic);
+                }
+            });
+        }
+        trie.forEach(slot -> {
+            if (slot.hasVersion && buckets.get(RetainedVersions.bucketOf(slot.topic()))) {
+                topics.add(slot.topic());
+            }
+        });
+        return topics;
+    }
+
+    /** Equal on nodes that have the same messages in the same versions. */
+    public synchronized long digest() {
+        return versions == null ? 0 : versions.digest();
+    }
+
+    /** The same for each of the {@link #BUCKETS}. */
+    public synchronized List<Long> bucketDigests() {
+        return Arrays.stream(versions == null ? new long[BUCKETS] : versions.buckets())
+                .boxed()
+                .toList();
+    }
+
+    /**
+     * Whether this node needs a message that another one offers. If it has the same message in an older version, as after a restart,
+     * it adopts the version instead.
+     */
+    public synchronized boolean wants(Offer offer) {
+        RetainedSlot slot = trie.slot(offer.topic());
+        Version theirs = new Version(offer.versionTime(), offer.versionNode(), false);
+        if (!isNews(offer.topic(), slot, theirs) || adopts(slot, theirs, offer.number(), offer.createdMillis())) {
+            return false;
+        }
+        // a message that will be refused is worth its transfer only if that removes an outdated one, or its version is
+        // remembered
+        return slot != null
+                || withheld.size() < MAX_WITHHELD
+                || refusalOf(offer.topic(), offer.weight(), null, true) == null;
+    }
+
+    /** A doubtful message that is at least as new as that of another node is confirmed by it. */
+    private boolean isNews(String topic, RetainedSlot slot, Version theirs) {
+        if (versions == null) {
+            return false;
+        }
+        if (slot != null && slot.isDoubtful && !theirs.isNewerThan(versionOf(slot))) {
+            know(slot, versionOf(slot));
+        }
+        return theirs.isNewerThan(versions.of(topic, slot));
+    }
+
+    private boolean adopts(RetainedSlot slot, Version theirs, long number, long createdMillis) {
+        boolean isSame = slot != null && number != 0 && slot.holds(number, createdMillis);
+        if (isSame) {
+            know(slot, theirs);
+        }
+        return isSame;
+    }
+
+    /**
+     * Takes in a change of another node if it is newer than what is known. Of a message that is refused only the version is known from
+     * then on.
+     */
+    public Merged merge(Copy copy) {
+        String topic = copy.topic();
+        Message message = copy.message();
+        RetainRefusal refusal;
+        synchronized (this) {
+            RetainedSlot old = trie.slot(topic);
+            Version theirs = new Version(copy.versionTime(), copy.versionNode(), message == null);
+            if (!isNews(topic, old, theirs)) {
+                return Merged.KNOWN;
+            }
+            if (message != null && adopts(old, theirs, message.number(), message.createdMillis())) {
+                return Merged.TAKEN;
+            }
+            refusal = message == null ? null : refusalOf(topic, Weight.of(message), old, true);
+            if (message == null) {
+                delete(old);
+                know(topic, theirs);
+            } else if (refusal == null) {
+                know(store(message, old), theirs);
+            } else {
+                delete(old);
+                withhold(message, theirs, refusal);
+            }
+        }
+        if (message == null || refusal != null) {
+            tell(current -> current.remove(topic));
+        } else {
+            tell(current -> current.store(message));
+        }
+        if (refusal != null) {
+            incidents.refused(refusal, message);
+        }
+        return refusal == null ? Merged.TAKEN : Merged.REFUSED;
+    }
+
+    private void withhold(Message message, Version version, RetainRefusal refusal) {
+        isStarved |= refusal != RetainRefusal.COUNT;
+        if (withheld.size() < MAX_WITHHELD || withheld.containsKey(message.topic())) {
+            versions.put(message.topic(), version);
+            withheld.put(message.topic(), RetainedSlot.expiryOf(message));
+        }
+    }
+
+    /** This node has put a message into a slot, or removed the topic if that is null. */
+    private void changed(String topic, RetainedSlot slot) {
         if (versions != null) {
-            know(topic, versions.next(ownNode, removed, env.currentTimeMillis()));
+            Version next = versions.next(ownNode, slot == null, env.currentTimeMillis());
+            if (slot == null) {
+                know(topic, next);
+            } else {
+                know(slot, next);
+            }
             onChange.accept(topic);
         }
     }
 
-    private void know(String topic, RetainedVersions.Version version) {
+    private void know(RetainedSlot slot, Version version) {
+        withheld.remove(slot.topic());
+        setDoubtful(slot, false);
+        versions.put(slot, version);
+    }
+
+    private void know(String topic, Version tombstone) {
         withheld.remove(topic);
-        doubtful.remove(topic);
-        versions.put(topic, version);
+        versions.put(topic, tombstone);
     }
 
-    /** Keeps a message, or removes the one that it was to replace; refused if there is neither. */
-    private synchronized Outcome put(Message message, RetainSettings limits) {
-        if (message.payload().length <= limits.maxPayloadBytes()
-                && !isFull(message.topic(), limits)
-                && trie.hasRoomFor(message)) {
-            trie.put(message);
-            changed(message.topic(), false);
-            return Outcome.STORED;
-        }
-        if (trie.remove(message.topic())) {
-            changed(message.topic(), true);
-            return Outcome.REMOVED;
-        }
-        return Outcome.REFUSED;
-    }
+    // ---- look-ups
 
-    private void remove(String topic) {
-        synchronized (this) {
-            changed(topic, true);
-            trie.remove(topic);
-        }
-        // the store may have one that there was no room for here
-        tell(current -> current.remove(topic));
-    }
-
-    /** Removes a message whose lifetime is over, if it is still the one that is kept. */
-    private void expire(Message message) {
-        synchronized (this) {
-            if (trie.get(message.topic()) != message) {
-                return;
-            }
-            trie.remove(message.topic());
-            doubtful.remove(message.topic());
-            if (versions != null) {
-                versions.forget(message.topic());
-            }
-        }
-        tell(current -> current.remove(message.topic()));
-    }
-
-    /** The message that is kept for a topic, switched off or not, or null; never waits. */
-    public Message kept(String topic) {
-        return trie.get(topic);
-    }
-
-    /** The message that is retained for a topic, or null; never waits. */
-    public Message current(String topic) {
-        return available ? trie.get(topic) : null;
-    }
-
-    /** The same for the topic of a slot. */
-    public Message currentIn(RetainedSlot slot) {
-        Message message = slot.message;
-        return message != null && available ? message : current(slot.topic());
-    }
-
-    /** The slot of a topic, or null; never waits. */
+    /** The slot of a topic, switched off or not, or null; never waits. */
     public RetainedSlot slot(String topic) {
         return trie.slot(topic);
     }
 
-    /** The messages whose topics match a filter and that have not expired; never waits. */
-    public List<Message> select(String filter, long nowMillis) {
-        List<Message> found = new ArrayList<>();
-        select(filter, nowMillis, found::add);
-        return found;
+    /** The slot of the message that is retained for a topic, or null; never waits. */
+    public RetainedSlot current(String topic) {
+        return available ? trie.slot(topic) : null;
     }
 
-    /** Gives those messages to a sink, on the calling thread. */
-    void select(String filter, long nowMillis, Consumer<Message> sink) {
-        selectSlots(filter, nowMillis, (slot, message) -> sink.accept(message));
+    /** The same for the topic of a slot, which may have been removed. */
+    public RetainedSlot currentIn(RetainedSlot slot) {
+        return available && !slot.isRemoved() ? slot : current(slot.topic());
     }
 
-    /** The same, with the slot of each message. */
-    public void selectSlots(String filter, long nowMillis, BiConsumer<RetainedSlot, Message> sink) {
-        trie.select(filter, (slot, message) -> {
-            if (!message.isExpired(nowMillis)) {
-                sink.accept(slot, message);
+    /** Whether a message is the one that its topic retains now; never waits. */
+    public boolean isCurrent(Message message) {
+        RetainedSlot slot = message.retain() ? current(message.topic()) : null;
+        return slot != null && slot.number() == message.number();
+    }
+
+    /** Gives a sink the slots whose topics match a filter and whose messages have not expired; never waits. */
+    public void select(String filter, long nowMillis, Consumer<RetainedSlot> sink) {
+        trie.select(filter, slot -> {
+            if (!slot.isExpired(nowMillis)) {
+                sink.accept(slot);
             }
         });
     }
 
-    /** Removes what has expired; called now and then. */
+    /** The slots from an index on that one {@link #read} should ask for; at least one. */
+    public static List<RetainedSlot> batch(List<RetainedSlot> slots, int from) {
+        int to = from;
+        for (long bytes = 0; to < slots.size() && to - from < BATCH_MESSAGES && bytes < BATCH_BYTES; to++) {
+            bytes += slots.get(to).weight();
+        }
+        return slots.subList(from, to);
+    }
+
+    /**
+     * Fetches the messages of a {@link #batch} of slots; never waits. A caller asks for one batch at a time.
+     *
+     * @param isCached whether messages that are read from the journal are put into the cache
+     * @param executor completes the result, unless that is complete on return
+     * @return the messages by topic, without those that are removed, and possibly without those that are replaced meanwhile; fails with
+     *     an {@link IllegalStateException} if the journal is needed and is not there
+     */
+    public CompletableFuture<Map<String, Message>> read(List<RetainedSlot> slots, boolean isCached, Executor executor) {
+        return reader.read(slots, isCached, executor);
+    }
+
+    /**
+     * Gives a sink the messages of some slots, on the calling thread, until it returns false. Blocks while it reads.
+     *
+     * @throws IllegalStateException if the journal is needed and does not answer
+     */
+    public void forEachBlocking(List<RetainedSlot> slots, Predicate<Message> sink) {
+        for (int next = 0; next < slots.size(); ) {
+            List<RetainedSlot> batch = batch(slots, next);
+            next += batch.size();
+            CompletableFuture<Map<String, Message>> read = read(batch, false, Runnable::run);
+            if (!read.isDone() && !env.await(read, READ_TIMEOUT_MILLIS) || read.isCompletedExceptionally()) {
+                throw RetainedReader.unavailable();
+            }
+            Map<String, Message> found = read.getNow(Map.of());
+            for (RetainedSlot slot : batch) {
+                Message message = found.get(slot.topic());
+                if (message != null && !sink.test(message)) {
+                    return;
+                }
+            }
+        }
+    }
+
+    /** Removes what has expired, and fits the cache to the free memory; called now and then. */
     public void sweep(long nowMillis) {
-        List<Message> expired = new ArrayList<>();
-        trie.forEach(message -> {
-            if (message.isExpired(nowMillis)) {
-                expired.add(message);
-            }
-        });
-        expired.forEach(this::expire);
+        if (trie.hasExpiring()) {
+            trie.list(slot -> slot.isExpired(nowMillis)).forEach(slot -> expire(slot, nowMillis));
+        }
         synchronized (this) {
+            payloads.trim();
             if (versions != null) {
-                withheld.values().removeIf(message -> {
-                    boolean over = message.isExpired(nowMillis);
+                withheld.entrySet().removeIf(entry -> {
+                    boolean over = nowMillis >= entry.getValue();
                     if (over) {
-                        versions.forget(message.topic());
+                        versions.forget(entry.getKey());
                     }
                     return over;
                 });
                 versions.forgetRemovals(RetainedVersions.timeOf(nowMillis - RetainedVersions.TOMBSTONE_MILLIS));
             }
-            if (isStarved && budget.used() < budget.limit() / 2) {
+            if (isStarved && payloads.admits(budget.limit() / RETRY_DIVISOR) && !payloads.isUnwritable()) {
                 askAgain();
             }
         }
     }
+
+    private void expire(RetainedSlot slot, long nowMillis) {
+        synchronized (this) {
+            if (slot.isRemoved() || !slot.isExpired(nowMillis)) {
+                return;
+            }
+            delete(slot);
+        }
+        tell(current -> current.remove(slot.topic()));
+    }
+
+    // ---- usage
 
     /** How many messages are kept. */
     public int count() {
         return trie.count();
     }
 
-    /** How many messages are kept for a tenant. */
-    public int count(Tenant tenant) {
-        return trie.count(tenant);
+    /** What a tenant retains. */
+    public RetainedUsage usage(Tenant tenant) {
+        return trie.usage(tenant);
+    }
+
+    /** What each tenant retains that has a retained message. */
+    public Map<Tenant, RetainedUsage> usages() {
+        return trie.usages();
+    }
+
+    /** The size of all messages, in memory or not. */
+    public long bytes() {
+        return trie.bytes();
+    }
+
+    /** The size of the messages that are in memory. */
+    public long residentBytes() {
+        return payloads.residentBytes();
+    }
+
+    /** How many messages only the journal has. */
+    public int evicted() {
+        return payloads.evicted();
+    }
+
+    /** The alarms: what was refused or lost in the last minute, and what this node cannot serve now. */
+    public List<Condition> conditions() {
+        List<Condition> found = incidents.conditions();
+        synchronized (this) {
+            if (!withheld.isEmpty()) {
+                found.add(new Condition(
+                        RetainedIncidents.ALARM,
+                        "replicas",
+                        "This node lacks " + (withheld.size() < MAX_WITHHELD ? "" : "at least ") + withheld.size()
+                                + " retained messages of other nodes, which it could not store"));
+            }
+            if (payloads.journal() == null && payloads.evicted() > 0) {
+                found.add(new Condition(
+                        RetainedIncidents.ALARM,
+                        "unavailable",
+                        payloads.evicted()
+                                + " retained messages are unavailable until rmqtt-session-storage runs again"));
+            }
+        }
+        return found;
     }
 }

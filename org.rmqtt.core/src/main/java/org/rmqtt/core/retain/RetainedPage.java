@@ -3,20 +3,20 @@ package org.rmqtt.core.retain;
 import java.util.Comparator;
 import java.util.List;
 import java.util.PriorityQueue;
-import org.rmqtt.api.mqtt.Message;
 
 /** Some of the retained messages that a filter matches, by topic. */
 public final class RetainedPage {
-    private static final Comparator<Message> ORDER = Comparator.comparing(Message::topic);
+    private static final Comparator<RetainedSlot> ORDER = Comparator.comparing(RetainedSlot::topic);
 
     private RetainedPage() {}
 
     /** From an offset on, at most so many; no more than both together are ever gathered. Any thread. */
-    public static List<Message> of(RetainedMessages messages, String filter, long nowMillis, int offset, int limit) {
-        long most = (long) offset + limit;
-        PriorityQueue<Message> first = new PriorityQueue<>(ORDER.reversed());
-        messages.select(filter, nowMillis, message -> {
-            first.add(message);
+    public static List<RetainedSlot> of(
+            RetainedMessages messages, String filter, long nowMillis, int offset, long limit) {
+        long most = offset + limit;
+        PriorityQueue<RetainedSlot> first = new PriorityQueue<>(ORDER.reversed());
+        messages.select(filter, nowMillis, slot -> {
+            first.add(slot);
             if (first.size() > most) {
                 first.poll();
             }

@@ -1,39 +1,37 @@
 package org.rmqtt.core.retain;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
-import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.core.topic.TopicTrie;
 
-/** The retained messages by topic, counted and weighed. Reading never waits; writers take turns, which is up to the caller. */
+/** The index of retained messages by topic, charged to the memory budget. Reads take no lock; the caller serializes writes. */
 final class RetainedTree {
-    /** They are state and not a backlog: they may take four times as much as is free. */
-    private static final int TIMES = 4;
-
-    /** A place in the tree and what is known of the version. */
-    private static final int PLACE = 200;
+    /** A slot, its topic without the characters, and its node in the trie. */
+    private static final int ENTRY_BYTES = 184;
 
     private final TopicTrie<RetainedSlot> trie = new TopicTrie<>();
-    private final AtomicInteger count = new AtomicInteger();
-    private final Map<Tenant, Integer> tenantCounts = new ConcurrentHashMap<>();
+    private final Map<Tenant, RetainedUsage> tenants = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
+    private volatile int count;
+    private volatile long bytes;
+    private volatile int expiring;
 
     RetainedTree(MemoryBudget budget) {
         this.budget = budget;
     }
 
-    /** The message of a topic, or null. */
-    Message get(String topic) {
-        RetainedSlot slot = slot(topic);
-        return slot == null ? null : slot.message;
+    /** The heap that the index needs for a topic. */
+    static int indexBytes(String topic) {
+        return ENTRY_BYTES + topic.length();
     }
 
     /** The slot of a topic, or null. */
@@ -42,72 +40,91 @@ final class RetainedTree {
     }
 
     int count() {
-        return count.get();
+        return count;
     }
 
-    int count(Tenant tenant) {
-        return tenantCounts.getOrDefault(tenant, 0);
+    long bytes() {
+        return bytes;
     }
 
-    private void count(Message message, int change) {
-        count.addAndGet(change);
-        Tenant tenant = Tenant.of(DirectTopics.shown(message).topic());
+    boolean hasExpiring() {
+        return expiring > 0;
+    }
+
+    RetainedUsage usage(Tenant tenant) {
+        return tenants.getOrDefault(tenant, RetainedUsage.NONE);
+    }
+
+    Map<Tenant, RetainedUsage> usages() {
+        return Map.copyOf(tenants);
+    }
+
+    void add(RetainedSlot slot) {
+        trie.put(slot.topic(), slot);
+        budget.add(Holder.RETAINED, indexBytes(slot.topic()));
+        expiring += expires(slot);
+        account(slot, 1, slot.weight());
+    }
+
+    void replace(RetainedSlot slot, Message message) {
+        int oldWeight = slot.weight();
+        int oldExpires = expires(slot);
+        slot.set(message);
+        if (expires(slot) != oldExpires) {
+            expiring += expires(slot) - oldExpires;
+        }
+        if (slot.weight() != oldWeight) {
+            account(slot, 0, slot.weight() - oldWeight);
+        }
+    }
+
+    void remove(RetainedSlot slot) {
+        slot.remove();
+        trie.remove(slot.topic());
+        budget.add(Holder.RETAINED, -indexBytes(slot.topic()));
+        expiring -= expires(slot);
+        account(slot, -1, -slot.weight());
+    }
+
+    private static int expires(RetainedSlot slot) {
+        return slot.expiresMillis() == RetainedSlot.NEVER ? 0 : 1;
+    }
+
+    private void account(RetainedSlot slot, int moreMessages, long moreBytes) {
+        count += moreMessages;
+        bytes += moreBytes;
+        Tenant tenant = Tenant.of(DirectTopics.shown(slot.topic()));
         if (tenant != null) {
-            tenantCounts.merge(tenant, change, (before, more) -> before + more == 0 ? null : before + more);
+            tenants.merge(tenant, new RetainedUsage(moreMessages, moreBytes), (before, more) -> {
+                int messages = before.messages() + more.messages();
+                return messages == 0 ? null : new RetainedUsage(messages, before.bytes() + more.bytes());
+            });
         }
     }
 
-    /** Whether there is memory for a message; always if it is not larger than the one that it replaces. */
-    boolean hasRoomFor(Message message) {
-        if (budget.admits(budget.held(Holder.RETAINED), Weight.of(message) + PLACE, TIMES)) {
-            return true;
-        }
-        Message old = get(message.topic());
-        int more = Weight.of(message) - (old == null ? -PLACE : Weight.of(old));
-        return more <= 0 || budget.admits(budget.held(Holder.RETAINED), more, TIMES);
-    }
-
-    /** Keeps a message in place of the one that there may be. */
-    void put(Message message) {
-        RetainedSlot slot = slot(message.topic());
-        Message old = slot == null ? null : slot.message;
-        if (slot == null) {
-            trie.put(message.topic(), new RetainedSlot(message));
-            count(message, 1);
-        } else {
-            slot.message = message;
-        }
-        budget.add(Holder.RETAINED, Weight.of(message) - (old == null ? -PLACE : Weight.of(old)));
-    }
-
-    /** Removes the message of a topic; false if there is none. */
-    boolean remove(String topic) {
-        RetainedSlot slot = slot(topic);
-        if (slot == null) {
-            return false;
-        }
-        Message old = slot.message;
-        slot.message = null;
-        trie.remove(topic);
-        count(old, -1);
-        budget.add(Holder.RETAINED, -PLACE - Weight.of(old));
-        return true;
-    }
-
-    void forEach(Consumer<Message> action) {
+    void forEach(Consumer<RetainedSlot> action) {
         trie.forEach(slot -> {
-            Message message = slot.message;
-            if (message != null) {
-                action.accept(message);
+            if (!slot.isRemoved()) {
+                action.accept(slot);
             }
         });
     }
 
-    void select(String filter, BiConsumer<RetainedSlot, Message> visitor) {
+    /** The slots that a test picks, in a list that does not change with the tree. */
+    List<RetainedSlot> list(Predicate<RetainedSlot> which) {
+        List<RetainedSlot> found = new ArrayList<>();
+        forEach(slot -> {
+            if (which.test(slot)) {
+                found.add(slot);
+            }
+        });
+        return found;
+    }
+
+    void select(String filter, Consumer<RetainedSlot> visitor) {
         trie.select(filter, slot -> {
-            Message message = slot.message;
-            if (message != null) {
-                visitor.accept(slot, message);
+            if (!slot.isRemoved()) {
+                visitor.accept(slot);
             }
             return true;
         });

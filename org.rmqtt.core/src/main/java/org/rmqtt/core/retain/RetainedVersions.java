@@ -7,7 +7,7 @@ import java.util.function.BiPredicate;
 /**
  * Which node changed the retained message of which topic when, by a hybrid clock: wall clock milliseconds in the upper 48
  * bits, a counter in the lower 16. The newer version wins on every node. A removal leaves a tombstone for an hour, so that
- * an older message from elsewhere does not bring the topic back. Guarded by the {@link RetainedMessages} that owns it.
+ * an older message from elsewhere does not bring the topic back. The version of a message is in its slot. Guarded by the {@link RetainedMessages} that owns it.
  */
 final class RetainedVersions {
     /** How long a removal is remembered, in milliseconds. */
@@ -20,7 +20,10 @@ final class RetainedVersions {
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
+    /** The versions of topics without a slot: tombstones, and messages that this node has refused. */
     private final Map<String, Version> versions = new HashMap<>();
+
+    private final long[] buckets = new long[RetainedMessages.BUCKETS];
     private int tombstones;
     private long last;
     private long digest;
@@ -52,10 +55,28 @@ final class RetainedVersions {
         return new Version(last, node, removed);
     }
 
-    Version of(String topic) {
-        return versions.get(topic);
+    /** The version of a topic with its slot, which may be null; null if there is none. */
+    Version of(String topic, RetainedSlot slot) {
+        return slot != null && slot.hasVersion ? of(slot) : versions.get(topic);
     }
 
+    private static Version of(RetainedSlot slot) {
+        return new Version(slot.versionTime, slot.versionNode, false);
+    }
+
+    /** Sets the version of the message in a slot. */
+    void put(RetainedSlot slot, Version version) {
+        assert !version.removed() && !slot.isRemoved();
+        forget(slot);
+        forget(slot.topic());
+        last = Math.max(last, version.time());
+        slot.hasVersion = true;
+        slot.versionTime = version.time();
+        slot.versionNode = version.node();
+        count(slot.topic(), version, 1);
+    }
+
+    /** Sets the version of a topic without a slot. */
     void put(String topic, Version version) {
         last = Math.max(last, version.time());
         Version old = versions.put(topic, version);
@@ -67,7 +88,14 @@ final class RetainedVersions {
         }
     }
 
-    /** A message is gone everywhere by itself, because its lifetime is over. */
+    void forget(RetainedSlot slot) {
+        if (slot.hasVersion) {
+            count(slot.topic(), of(slot), -1);
+            slot.hasVersion = false;
+        }
+    }
+
+    /** Forgets the version of a topic without a slot. */
     void forget(String topic) {
         count(topic, versions.remove(topic), -1);
     }
@@ -79,8 +107,21 @@ final class RetainedVersions {
         if (version.removed()) {
             tombstones += sign;
         } else {
-            digest ^= hash(topic, version);
+            long hash = hash(topic, version);
+            digest ^= hash;
+            buckets[bucketOf(topic)] ^= hash;
         }
+    }
+
+    /** Part of the wire format: all nodes must agree on it. */
+    static int bucketOf(String topic) {
+        int hash = topic.hashCode();
+        return (hash ^ hash >>> 16) & RetainedMessages.BUCKETS - 1;
+    }
+
+    /** The digest of each bucket. */
+    long[] buckets() {
+        return buckets.clone();
     }
 
     private static long hash(String topic, Version version) {
@@ -98,7 +139,7 @@ final class RetainedVersions {
         forgetIf((topic, version) -> version.removed() && version.time() < before);
     }
 
-    /** Forgets what a test picks. */
+    /** Forgets what a test picks among the topics without a slot. */
     void forgetIf(BiPredicate<String, Version> which) {
         versions.entrySet().removeIf(entry -> {
             boolean picked = which.test(entry.getKey(), entry.getValue());
@@ -114,7 +155,7 @@ final class RetainedVersions {
         return digest;
     }
 
-    Map<String, Version> all() {
+    Map<String, Version> withoutSlot() {
         return versions;
     }
 }

@@ -44,7 +44,7 @@ final class ClientQueue implements Iterable<Queued> {
         WaitingLine late;
         Reading reading;
         final Portion portion = new Portion();
-        /** Of those that have been left to the journal; what it had from the start is not known, and does not count. */
+        /** Of those that have been left to the journal; for a feed, what it had from the start does not count. */
         long bytes;
 
         /** What comes next when something has been read. */
@@ -176,6 +176,7 @@ final class ClientQueue implements Iterable<Queued> {
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
+        far.bytes = outbound.feed() == null ? shelf.recoveredBytes() : 0;
     }
 
     /** An earlier process may have had another bound. */

@@ -7,7 +7,6 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.LoopDelivery;
-import org.rmqtt.core.retain.RetainedMessages;
 
 /**
  * What was published before a client subscribed, from whoever keeps such messages. Everything newer waits until that has been said.
@@ -98,8 +97,6 @@ public final class EarlierMessages {
     }
 
     private boolean isRetained(Message message) {
-        RetainedMessages store = session.context().services().retained();
-        Message current = message.retain() ? store.current(message.topic()) : null;
-        return current != null && current.number() == message.number();
+        return session.context().services().retained().isCurrent(message);
     }
 }

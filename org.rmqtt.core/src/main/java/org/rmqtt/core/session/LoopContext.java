@@ -6,9 +6,8 @@ import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.LoopInboxes;
-import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainRefusal;
 
 /** What the sessions and connections of one loop share. Confined to the loop. */
 public final class LoopContext {
@@ -89,13 +88,23 @@ public final class LoopContext {
         if (!message.retain()) {
             return message;
         }
-        if (RetainedQuota.isExceededBy(services, message)) {
-            counters.add(Counter.RETAINED_REFUSED);
-            return RetainedQuota.notRetained(message);
+        RetainRefusal refusal = services.retained().isAvailable() ? RetainedQuota.refusalOf(services, message) : null;
+        if (refusal == null) {
+            services.retained().accept(message);
+            return message;
         }
-        if (services.retained().accept(message) == RetainedMessages.Outcome.REFUSED) {
-            counters.add(Counter.RETAINED_REFUSED);
+        boolean replaces = services.retained().slot(message.topic()) != null;
+        services.retained().refuse(message, refusal);
+        // with RETAIN, the removal of the outdated message goes to other nodes
+        return replaces ? message : RetainedQuota.notRetained(message);
+    }
+
+    /** Why a message with RETAIN would not be retained now, or null. */
+    public RetainRefusal retainRefusal(Message message) {
+        if (!services.retained().isAvailable()) {
+            return null;
         }
-        return message;
+        RetainRefusal refusal = RetainedQuota.refusalOf(services, message);
+        return refusal == null ? services.retained().refusalOf(message) : refusal;
     }
 }

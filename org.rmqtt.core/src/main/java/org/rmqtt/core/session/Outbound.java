@@ -41,6 +41,9 @@ public final class Outbound {
     /** Null for a client. */
     private final FeedQueue feed;
 
+    /** Null outside the tenants. */
+    private final QueueQuota quota;
+
     private RetainedDebt debt;
 
     /** Null unless new messages wait for older ones. */
@@ -72,6 +75,7 @@ public final class Outbound {
         this.memory = new SessionMemory(session);
         long node = InnerIds.nodeOfFeed(session.clientId());
         this.feed = node < 0 ? null : new FeedQueue(this, node);
+        this.quota = session.tenant() == null ? null : new QueueQuota(session, session.tenant());
         this.held = session.residence().isRecovering() ? new HeldMessages(this, true) : null;
     }
 
@@ -293,8 +297,25 @@ public final class Outbound {
         } else if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
+        } else if (quota != null && !quota.admits(entry)) {
+            drop(entry, DropReason.QUEUE_FULL);
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
+            updateQuota();
+        }
+    }
+
+    /** Charges the present size of the queue to the session's tenant. */
+    void updateQuota() {
+        if (quota != null) {
+            quota.update();
+        }
+    }
+
+    /** The session no longer counts for its tenant; any thread. */
+    void closeQuota() {
+        if (quota != null) {
+            quota.close();
         }
     }
 
@@ -367,6 +388,7 @@ public final class Outbound {
         if (connection != null) {
             queue.readAhead();
         }
+        updateQuota();
     }
 
     private void write() {
@@ -412,9 +434,7 @@ public final class Outbound {
 
     /** Whether a message is the one that its topic retains now. */
     boolean isRetained(Message message) {
-        Message current =
-                message.retain() ? session.context().services().retained().current(message.topic()) : null;
-        return current != null && current.number() == message.number();
+        return session.context().services().retained().isCurrent(message);
     }
 
     /** Retained messages for a new subscription; they go out as the client takes them, after those before them. */

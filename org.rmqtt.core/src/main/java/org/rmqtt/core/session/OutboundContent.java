@@ -64,6 +64,7 @@ record OutboundContent(Outbound outbound) {
         sent.forEach(outbound.memory()::sent);
         newer.forEach(queued -> queue().put(persisted(queued)));
         queue().trim();
+        outbound.updateQuota();
         if (!queue().isEmpty()) {
             session().context().counters().queued(queue().size());
         }

@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedSlot;
 
 /**
  * The retained messages that a client is owed from when it subscribes until it has caught up. One that is published again
@@ -29,6 +31,9 @@ final class RetainedDebt {
     /** After this time live copies from other nodes have come whose retained ones have: both take the same lane. */
     private static final long LIVE_COPY_SECONDS = 1;
 
+    /** A read fails while the storage plug-in is stopped, and is repeated at this interval. */
+    private static final long RETRY_MILLIS = 1000;
+
     private final Session session;
     private final RetainedMessages store;
     private final ArrayDeque<RetainedReplay> replays = new ArrayDeque<>(1);
@@ -44,7 +49,15 @@ final class RetainedDebt {
     /** A retained message may pass through the queue, which is then drained while this is sending. */
     private boolean isSending;
 
+    private boolean isReading;
+
+    /** Set only while a finished read is being sent, so that a slow client holds no payloads; the rest is in the cache, or read again. */
+    private Map<String, Message> justRead = Map.of();
+
     private record Missed(long number, QoS qos, int[] subscriptionIds) {}
+
+    /** The message with a number in a slot, to be sent with at most a QoS. */
+    record Pending(RetainedSlot slot, long number, QoS maxQos, int[] subscriptionIds) {}
 
     RetainedDebt(Session session) {
         this.session = session;
@@ -83,8 +96,8 @@ final class RetainedDebt {
         List<SessionContent.Owed> left = new ArrayList<>();
         replays.forEach(replay -> left.add(replay.left()));
         missed.forEach((topic, copy) -> {
-            Message message = store.current(topic);
-            if (message != null && message.number() == copy.number()) {
+            RetainedSlot slot = store.current(topic);
+            if (slot != null && slot.number() == copy.number()) {
                 left.add(new SessionContent.Owed(List.of(topic), copy.qos(), copy.subscriptionIds()));
             }
         });
@@ -107,29 +120,73 @@ final class RetainedDebt {
 
     private boolean sendAll() {
         Outbound outbound = session.outbound();
-        for (Queued next = peek(); next != null; next = peek()) {
-            if (!outbound.mayWrite(next.qos()) || !outbound.takeToken()) {
+        for (Pending next = peek(); next != null; next = peek()) {
+            Message message = next.slot().cached();
+            if (message != null && message.number() != next.number()) {
+                // replaced this moment
+                continue;
+            }
+            message = message == null ? justRead.get(next.slot().topic()) : message;
+            if (message == null || message.number() != next.number()) {
+                if (outbound.mayWrite(next.maxQos().min(next.slot().qos()))) {
+                    read(
+                            replays.isEmpty()
+                                    ? List.of(next.slot())
+                                    : replays.peek().batch());
+                }
+                return false;
+            }
+            QoS qos = next.maxQos().min(message.qos());
+            if (!outbound.mayWrite(qos) || !outbound.takeToken()) {
                 return false;
             }
             sent();
             session.context().counters().add(Counter.DELIVERED_RETAINED);
-            if (session.inbox().stores(next.qos())) {
-                outbound.accept(next.message(), next.qos(), true, next.subscriptionIds(), null, null);
+            if (session.inbox().stores(qos)) {
+                outbound.accept(message, qos, true, next.subscriptionIds(), null, null);
                 if (!outbound.queue().isEmpty()) {
                     return false;
                 }
             } else {
-                outbound.write(next.message(), next.qos(), true, next.subscriptionIds(), null, null, null);
+                outbound.write(message, qos, true, next.subscriptionIds(), null, null, null);
             }
         }
         return true;
     }
 
+    /** Reads messages that are only in the journal, and goes on sending when they have come. */
+    private void read(List<RetainedSlot> slots) {
+        if (isReading) {
+            return;
+        }
+        isReading = true;
+        SessionLoop loop = session.loop();
+        store.read(slots, true, loop::execute).whenComplete((found, failure) -> {
+            if (failure == null) {
+                loop.execute(() -> resume(found));
+            } else {
+                loop.schedule(() -> resume(Map.of()), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            }
+        });
+    }
+
+    private void resume(Map<String, Message> found) {
+        isReading = false;
+        justRead = found;
+        try {
+            if (!session.isEnded()) {
+                session.outbound().drain();
+            }
+        } finally {
+            justRead = Map.of();
+        }
+    }
+
     /** What goes to the client next, and stays that until {@link #sent}; null if there is nothing now. */
-    Queued peek() {
+    private Pending peek() {
         long now = session.context().env().currentTimeMillis();
         for (RetainedReplay replay = replays.peek(); replay != null; replay = replays.peek()) {
-            Queued next = replay.peek(now);
+            Pending next = replay.peek(now);
             if (next != null) {
                 return next;
             }
@@ -138,12 +195,12 @@ final class RetainedDebt {
         }
         for (Iterator<Map.Entry<String, Missed>> each = missed.entrySet().iterator(); each.hasNext(); each.remove()) {
             Map.Entry<String, Missed> entry = each.next();
-            Message message = store.current(entry.getKey());
+            RetainedSlot slot = store.current(entry.getKey());
             Missed copy = entry.getValue();
-            if (message != null && message.number() != copy.number()) {
+            if (slot != null && slot.number() != copy.number()) {
                 leftToLive = true;
-            } else if (message != null && !message.isExpired(now)) {
-                return new Queued(message, copy.qos(), true, copy.subscriptionIds(), null);
+            } else if (slot != null && !slot.isExpired(now)) {
+                return new Pending(slot, copy.number(), copy.qos(), copy.subscriptionIds());
             }
         }
         return null;

@@ -3,7 +3,6 @@ package org.rmqtt.core.session;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -31,10 +30,9 @@ public final class RetainedReplay {
     RetainedReplay(RetainedMessages store, SessionContent.Owed owed) {
         this(store, owed.qos(), owed.subscriptionIds());
         for (String topic : owed.topics()) {
-            RetainedSlot slot = store.slot(topic);
-            Message message = slot == null ? null : store.currentIn(slot);
-            if (message != null) {
-                add(slot, message);
+            RetainedSlot slot = store.current(topic);
+            if (slot != null) {
+                add(slot);
             }
         }
     }
@@ -45,35 +43,41 @@ public final class RetainedReplay {
         this.subscriptionIds = subscriptionIds;
     }
 
-    /** Appends a message that was found in a slot. */
-    public void add(RetainedSlot slot, Message message) {
+    /** Appends the message that a slot has now. */
+    public void add(RetainedSlot slot) {
         if (slots.size() == numbers.length) {
             numbers = Arrays.copyOf(numbers, 2 * numbers.length);
         }
-        numbers[slots.size()] = message.number();
+        numbers[slots.size()] = slot.number();
         slots.add(slot);
     }
 
     /** The next message, which stays the next one until {@link #sent}; null when there is none. */
-    Queued peek(long nowMillis) {
+    RetainedDebt.Pending peek(long nowMillis) {
         for (; next < slots.size(); next++) {
-            Message message = store.currentIn(slots.get(next));
-            if (message != null && message.number() != numbers[next]) {
+            RetainedSlot slot = store.currentIn(slots.get(next));
+            if (slot != null && slot.number() != numbers[next]) {
                 replaced = true;
-            } else if (message != null && !message.isExpired(nowMillis)) {
-                return new Queued(message, granted.min(message.qos()), true, subscriptionIds, null);
+            } else if (slot != null && !slot.isExpired(nowMillis)) {
+                slots.set(next, slot);
+                return new RetainedDebt.Pending(slot, numbers[next], granted, subscriptionIds);
             }
         }
         return null;
+    }
+
+    /** The slots to read, beginning with that of {@link #peek}. */
+    List<RetainedSlot> batch() {
+        return RetainedMessages.batch(slots, next);
     }
 
     /** What is left of those that are still retained. */
     SessionContent.Owed left() {
         List<String> left = new ArrayList<>();
         for (int i = next; i < slots.size(); i++) {
-            Message message = store.currentIn(slots.get(i));
-            if (message != null && message.number() == numbers[i]) {
-                left.add(message.topic());
+            RetainedSlot slot = store.currentIn(slots.get(i));
+            if (slot != null && slot.number() == numbers[i]) {
+                left.add(slot.topic());
             }
         }
         return new SessionContent.Owed(left, granted, subscriptionIds);

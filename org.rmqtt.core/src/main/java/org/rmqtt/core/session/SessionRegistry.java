@@ -1,6 +1,8 @@
 package org.rmqtt.core.session;
 
 import java.util.Collection;
+import java.util.Collections;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
@@ -41,6 +43,9 @@ public final class SessionRegistry {
                 return old;
             }
             out[0] = old;
+            if (old != null && old != fresh) {
+                old.outbound().closeQuota();
+            }
             return old == null ? counted(fresh, 1) : fresh;
         });
         return out[0];
@@ -54,6 +59,7 @@ public final class SessionRegistry {
     /** Takes a session out, if it is the one there. */
     public void remove(Session session) {
         if (sessions.remove(session.clientId(), session)) {
+            session.outbound().closeQuota();
             counted(session, -1);
         }
     }
@@ -77,6 +83,11 @@ public final class SessionRegistry {
     /** What a tenant uses. */
     public TenantUsage usage(Tenant tenant) {
         return Objects.requireNonNullElseGet(tenants.get(tenant), TenantUsage::new);
+    }
+
+    /** What each tenant uses that has a session; a live view. */
+    public Map<Tenant, TenantUsage> usages() {
+        return Collections.unmodifiableMap(tenants);
     }
 
     /** Sets whether offline sessions queue QoS 0 messages. */

@@ -29,6 +29,11 @@ public final class DirectTopics {
     /** Any message as it is seen from outside. */
     public static Message shown(Message message) {
         String topic = message.topic();
-        return is(topic) ? message.withTopic(topic.substring(topic.indexOf('/', PREFIX.length()) + 1)) : message;
+        return is(topic) ? message.withTopic(shown(topic)) : message;
+    }
+
+    /** Any topic as it is seen from outside. */
+    public static String shown(String topic) {
+        return is(topic) ? topic.substring(topic.indexOf('/', PREFIX.length()) + 1) : topic;
     }
 }

@@ -15,12 +15,16 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.retain.RetainedSlot;
 
 class RetainedOrderTest {
     private static final long NOW = 1000;
 
     private final Map<String, Message> retained = new HashMap<>();
-    private final RetainedOrder order = new RetainedOrder(retained::get);
+    private final RetainedOrder order = new RetainedOrder(
+            topic -> retained.containsKey(topic) ? new RetainedSlot(retained.get(topic)) : null, slot -> {
+                throw new AssertionError("nothing is evicted");
+            });
     private final List<String> delivered = new ArrayList<>();
     private long number;
 

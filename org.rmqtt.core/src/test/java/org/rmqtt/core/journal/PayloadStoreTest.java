@@ -7,7 +7,7 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.recovery.MemoryJournal;
 
 class PayloadStoreTest {
-    private static final MessageHeader HEADER = new MessageHeader(1, 2, 3, false);
+    private static final MessageHeader HEADER = new MessageHeader(1, 2, 3, false, 4);
     private static final JournalRecord RECORD = () -> new byte[] {1};
 
     @Test

@@ -19,6 +19,7 @@ import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.retain.RetainedContent;
 import org.rmqtt.core.retain.RetainedMessages;
 
 class PersistentRetainedTest {
@@ -26,7 +27,7 @@ class PersistentRetainedTest {
     private static final class Process {
         final RetainedMessages retained =
                 new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
-        final PersistentRetained kept = new PersistentRetained(SystemEnvironment.INSTANCE, retained);
+        final PersistentRetained kept = new PersistentRetained(retained);
         final JournalBinding binding = new JournalBinding(SystemEnvironment.INSTANCE, List.of(kept), new Passage());
 
         Process(MemoryJournal journal) throws IOException {
@@ -35,7 +36,7 @@ class PersistentRetainedTest {
 
         Map<String, String> all() {
             Map<String, String> all = new TreeMap<>();
-            retained.select("#", System.currentTimeMillis())
+            RetainedContent.select(retained, "#", System.currentTimeMillis())
                     .forEach(message -> all.put(message.topic(), new String(message.payload())));
             return all;
         }

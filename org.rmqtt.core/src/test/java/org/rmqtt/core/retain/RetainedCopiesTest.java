@@ -49,11 +49,14 @@ class RetainedCopiesTest {
     }
 
     private static List<Merged> copy(RetainedMessages from, RetainedMessages to) {
-        return from.copies().stream().map(to::merge).toList();
+        return RetainedContent.copies(from).stream().map(to::merge).toList();
     }
 
     private static List<String> topics(RetainedMessages node) {
-        return node.select("#", 0).stream().map(Message::topic).sorted().toList();
+        return RetainedContent.select(node, "#", 0).stream()
+                .map(Message::topic)
+                .sorted()
+                .toList();
     }
 
     @Test
@@ -79,7 +82,10 @@ class RetainedCopiesTest {
         large.accept(message("a", "1"));
         large.accept(message("b", "1"));
         copy(large, small);
-        assertThat(small.copies()).extracting(Copy::message).hasSize(1).doesNotContainNull();
+        assertThat(RetainedContent.copies(small))
+                .extracting(Copy::message)
+                .hasSize(1)
+                .doesNotContainNull();
         RetainedMessages third = node(3, 0);
         copy(small, third);
         copy(large, third);
@@ -181,9 +187,9 @@ class RetainedCopiesTest {
     void whatAStoreBringsFromLongAgoIsToldToNobodyUntilItIsTrusted() {
         RetainedMessages node = node(1, new Kept(old("old", "1"), message("new", "1")));
         assertThat(topics(node)).containsExactly("new", "old");
-        assertThat(node.copies()).extracting(Copy::topic).containsExactly("new");
+        assertThat(RetainedContent.copies(node)).extracting(Copy::topic).containsExactly("new");
         node.trustStore();
-        assertThat(node.copies()).extracting(Copy::topic).containsExactlyInAnyOrder("new", "old");
+        assertThat(RetainedContent.copies(node)).extracting(Copy::topic).containsExactlyInAnyOrder("new", "old");
     }
 
     @Test
@@ -211,6 +217,7 @@ class RetainedCopiesTest {
         copy(other, back);
         copy(back, other);
         assertThat(back.discardDoubtful()).isZero();
-        assertThat(new String(other.select("t", 0).get(0).payload())).isEqualTo("newer");
+        assertThat(new String(RetainedContent.select(other, "t", 0).get(0).payload()))
+                .isEqualTo("newer");
     }
 }

@@ -67,8 +67,8 @@ class RetainedMemoryTest {
     void aValueThatCannotBeReplacedIsNotServedAnyLonger() {
         fill();
         assertThat(retained.accept(message("picture/0", 3 * PICTURE))).isEqualTo(Outcome.REFUSED);
-        assertThat(retained.select("picture/0", 0)).isEmpty();
-        assertThat(retained.select("picture/1", 0)).hasSize(1);
+        assertThat(RetainedContent.select(retained, "picture/0", 0)).isEmpty();
+        assertThat(RetainedContent.select(retained, "picture/1", 0)).hasSize(1);
     }
 
     @Test

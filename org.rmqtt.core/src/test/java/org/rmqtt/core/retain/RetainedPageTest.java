@@ -39,7 +39,7 @@ class RetainedPageTest {
 
     private List<String> page(String filter, int offset, int limit) {
         return RetainedPage.of(messages, filter, System.currentTimeMillis(), offset, limit).stream()
-                .map(Message::topic)
+                .map(RetainedSlot::topic)
                 .toList();
     }
 

@@ -33,12 +33,12 @@ class RetainedSlotTest {
         RetainedSlot slot = messages.slot("a/b");
         retain("a/b/splits/the/node", 1);
         Message replacement = retain("a/b", 2);
-        assertThat(messages.currentIn(slot)).isSameAs(replacement);
+        assertThat(messages.currentIn(slot).cached()).isSameAs(replacement);
 
         retain("a/b", 0);
         assertThat(messages.currentIn(slot)).isNull();
         Message next = retain("a/b", 3);
-        assertThat(messages.currentIn(slot)).isSameAs(next);
+        assertThat(messages.currentIn(slot).cached()).isSameAs(next);
     }
 
     @Test

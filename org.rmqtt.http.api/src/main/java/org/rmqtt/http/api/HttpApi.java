@@ -73,6 +73,7 @@ import org.rmqtt.http.api.endpoints.PluginForms;
 import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
 import org.rmqtt.http.api.endpoints.SessionSearch;
 import org.rmqtt.http.api.endpoints.SettingsEndpoint;
+import org.rmqtt.http.api.endpoints.TenantEndpoints;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
 import org.rmqtt.http.api.figures.HeapAndLatency;
 import org.rmqtt.http.api.figures.History;
@@ -247,6 +248,7 @@ public final class HttpApi implements ConfigurationListener {
         new RebalanceEndpoints(queries, control, executor).addTo(all);
         new SessionSearch(queries, runtime, executor).addTo(all);
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
+        new TenantEndpoints(queries, runtime).addTo(all);
         new PluginForms(context, queries, keys, () -> metatypes).addTo(all);
         new SettingsEndpoint(queries, config, executor).addTo(all);
         new BridgeTestEndpoint(context, runtime, plugins).addTo(all);

@@ -125,6 +125,7 @@ class TenantsIT {
                         name = "small"
                         max_sessions = 2
                         max_retained_messages = 1
+                        max_retained_bytes = "2KB"
                         client_limits.max_inflight = 3
 
                         [[tenants]]
@@ -527,6 +528,11 @@ class TenantsIT {
         assertThat(next(small)).isEqualTo("second=m");
 
         Api api = new Api(broker);
+        assertThat(api.get("/tenants?limit=1000").text())
+                .containsPattern("\"tenant\":\"small\"[^}]*\"retained_messages\":1,[^}]*\"max_retained_bytes\":2048,");
+        assertThat(api.get("/metrics/prometheus").text())
+                .contains("rmqtt_tenant_retained_messages{node=\"1\",tenant=\"small\"} 1");
+        api.await("/alarms", answer -> answer.text().contains("max_retained_messages is reached"));
         for (int i = 0; i < 10; i++) {
             connect(of("slow", "c" + i)).publish("x", 1, "one each");
         }

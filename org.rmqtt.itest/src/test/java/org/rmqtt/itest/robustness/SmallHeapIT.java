@@ -2,6 +2,7 @@ package org.rmqtt.itest.robustness;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -160,7 +161,7 @@ class SmallHeapIT {
     }
 
     @Test
-    void retainedPicturesAreKeptAsLongAsThereIsRoom() throws Exception {
+    void retainedPicturesAreServedFromDisk() throws Exception {
         publishPictures(i -> {
             try {
                 publisher.retain("album/" + i, 1, i + PICTURE);
@@ -168,15 +169,17 @@ class SmallHeapIT {
                 throw new AssertionError("the broker was gone:\n" + broker.output(), e);
             }
         });
-        broker.awaitLine(line -> line.contains("retained messages, the last one for topic album/"));
-        long refused = figure("metrics", "retained.refused.memory");
-        assertThat(refused).isBetween(PICTURES / 2L, PICTURES - 60L);
+        assertThat(figure("metrics", "retained.refused")).isZero();
+        assertThat(figure("stats", "retained.evicted")).isGreaterThan(PICTURES / 2L);
+        JsonObject page = api.get("/retains?limit=" + PICTURES).object();
+        assertThat(page.getAsJsonArray("items").size()).isBetween(1, PICTURES / 10);
+        assertThat(page.get("has_more").getAsBoolean()).isTrue();
         publisher.retain("album/0", 1, "new");
         publisher.retain("album/small", 1, "small");
         try (Peer reader = Peer.of(5, "reader").connect(broker.port())) {
             reader.subscribe("album/#", 1);
             List<String> topics = new ArrayList<>();
-            for (int i = 0; i < PICTURES - refused + 1; i++) {
+            for (int i = 0; i < PICTURES + 1; i++) {
                 Delivery delivery = reader.take();
                 topics.add(delivery.topic());
                 if (delivery.topic().equals("album/0")) {

@@ -87,7 +87,7 @@ class RetainedSyncTest {
         assertThat(sync.settle()).isTrue();
         sync.compare(2, NOTHING_RETAINED, true);
         sync.settle();
-        assertThat(retained.copies()).hasSize(1);
+        assertThat(retained.topics()).hasSize(1);
     }
 
     @Test
@@ -137,6 +137,17 @@ class RetainedSyncTest {
         seconds = 18;
         assertThat(sync.isWhole()).as("one has come meanwhile").isFalse();
         seconds = 20;
+        assertThat(sync.isWhole()).isTrue();
+    }
+
+    @Test
+    void theFirstRepairIsAwaitedForAsLongAsItMakesProgress() {
+        sync.compare(2, 77, true);
+        for (seconds = 0; seconds <= 600; seconds += 8) {
+            sync.offered(false);
+            assertThat(sync.isWhole()).as("after %d s", seconds).isFalse();
+        }
+        sync.offered(true);
         assertThat(sync.isWhole()).isTrue();
     }
 

@@ -32,6 +32,10 @@ public final class MqttEndpoints {
     private static final int MAX_TOPIC_CHARS = 65_535;
     private static final int MAX_ALIAS = 65_535;
     private static final long MAX_EXPIRY = 0xFFFF_FFFFL;
+
+    /** A page of retained messages ends early, with has_more, when its payloads reach this size. */
+    private static final long MAX_PAGE_BYTES = 16 << 20;
+
     private static final Pattern DELAYED = Pattern.compile("\\$delayed/\\d{1,9}/.+");
     private static final List<String> SUBSCRIBE_FIELDS = List.of("clientid", "topic", "topics", "qos");
     private static final List<String> UNSUBSCRIBE_FIELDS = List.of("clientid", "topic");
@@ -95,15 +99,25 @@ public final class MqttEndpoints {
         String filter = request.filter();
         int limit = request.limit();
         int offset = (int) request.number("offset", 0, 0, Integer.MAX_VALUE);
-        List<Message> found = runtime.retained(filter, offset, limit + 1);
         int most = (int) request.number("max_payload", Integer.MAX_VALUE, 0, Integer.MAX_VALUE);
         JsonArray items = new JsonArray();
         long now = System.currentTimeMillis();
-        found.stream().limit(limit).forEach(message -> items.add(show(message, now, most)));
-        JsonObject json = new JsonObject();
-        json.add("items", items);
-        json.addProperty("has_more", found.size() > limit);
-        return Endpoints.done(json);
+        long[] bytes = {0};
+        return runtime.scanRetained(filter, offset, limit, message -> {
+                    items.add(show(message, now, most));
+                    bytes[0] += Math.min(most, message.payload().length);
+                    return bytes[0] < MAX_PAGE_BYTES;
+                })
+                .handle((hasMore, failure) -> {
+                    if (failure != null) {
+                        throw new ApiException(
+                                503, "retained messages cannot be read while the session storage is unavailable");
+                    }
+                    JsonObject json = new JsonObject();
+                    json.add("items", items);
+                    json.addProperty("has_more", hasMore);
+                    return Reply.json(json);
+                });
     }
 
     private static JsonObject show(Message message, long now, int mostBytes) {

@@ -66,8 +66,10 @@ public final class NodeFigures {
     public static void merge(Map<String, Long> sum, Map<String, Long> one) {
         one.forEach((name, value) -> {
             int dot = name.lastIndexOf('.');
-            boolean same =
-                    dot > 0 && REPLICATED.contains(name.substring(0, dot)) || name.equals("cluster.nodes") || value < 0;
+            boolean same = dot > 0 && REPLICATED.contains(name.substring(0, dot))
+                    || name.equals("cluster.nodes")
+                    || name.equals("retained.bytes")
+                    || value < 0;
             sum.merge(name, value, same ? Math::max : Long::sum);
         });
     }

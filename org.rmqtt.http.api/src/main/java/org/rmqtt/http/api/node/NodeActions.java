@@ -24,6 +24,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.http.api.figures.History;
 import org.rmqtt.http.api.figures.NodeFigures;
 import org.rmqtt.http.api.figures.TaskFigures;
+import org.rmqtt.http.api.figures.TenantFigures;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
@@ -122,6 +123,7 @@ public final class NodeActions {
         json.add("node", node(stats));
         json.add("jvm", figures.jvm());
         json.add("bridges", bridges.meters());
+        json.add("tenants", TenantFigures.meters(runtime.tenants()));
         return json;
     }
 

@@ -1,0 +1,197 @@
+package org.rmqtt.core.cluster;
+
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.peer.RetainedCopies;
+import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.retain.RetainedSlot;
+import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.wire.ItemProto;
+import org.rmqtt.wire.RetainedRepairProto;
+
+/**
+ * One anti-entropy pass that sends another node the retained messages it lacks. The peer names the buckets whose digests differ, is
+ * offered the versions in them batch by batch, and gets only the messages it asks for. One request is in flight at a time. A peer of an
+ * earlier release gets everything. A pass that fails just ends, and the next digest mismatch starts another. Confined to one loop.
+ */
+final class RetainedRepair {
+    private static final int BATCH_TOPICS = 1000;
+    private static final long BATCH_BYTES = 2 << 20;
+    private static final long PAUSE_MILLIS = 5;
+    private static final long CHECK_MILLIS = 500;
+    private static final long TIMEOUT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    private final RetainedMessages retained;
+    private final PeerHub hub;
+    private final SessionLoop loop;
+    private final long node;
+    private final @Nullable NodeRef peer;
+    private final LongSupplier requests;
+    private final Consumer<RetainedRepair> onEnd;
+
+    private boolean usesOffers;
+    private List<String> topics = List.of();
+    private int next;
+    private long windowBytes = BATCH_BYTES;
+    private long request;
+    private @Nullable Consumer<List<Integer>> awaitedReply;
+    private long progressNanos;
+    private boolean isEnded;
+
+    RetainedRepair(
+            RetainedMessages retained,
+            PeerHub hub,
+            SessionLoop loop,
+            long node,
+            LongSupplier requests,
+            Consumer<RetainedRepair> onEnd) {
+        this.retained = retained;
+        this.hub = hub;
+        this.loop = loop;
+        this.node = node;
+        this.peer = hub.peer(node);
+        this.requests = requests;
+        this.onEnd = onEnd;
+    }
+
+    void start(boolean peerUnderstandsOffers) {
+        usesOffers = peerUnderstandsOffers;
+        progressNanos = hub.env().nanoTime();
+        watch();
+        if (usesOffers) {
+            ask(RetainedRepairProto.newBuilder().addAllDigests(retained.bucketDigests()), differing -> {
+                BitSet buckets = new BitSet();
+                differing.stream()
+                        .filter(bucket -> bucket >= 0 && bucket < RetainedMessages.BUCKETS)
+                        .forEach(buckets::set);
+                begin(retained.topics(buckets));
+            });
+        } else {
+            begin(retained.topics());
+        }
+    }
+
+    private void watch() {
+        if (peer == null || !peer.equals(hub.peer(node)) || hub.env().nanoTime() - progressNanos > TIMEOUT_NANOS) {
+            end();
+        } else if (!isEnded) {
+            loop.schedule(this::watch, CHECK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    void end() {
+        if (!isEnded) {
+            isEnded = true;
+            onEnd.accept(this);
+        }
+    }
+
+    private void ask(RetainedRepairProto.Builder step, Consumer<List<Integer>> onReply) {
+        request = requests.getAsLong();
+        awaitedReply = onReply;
+        send(ItemProto.newBuilder().setRetainedRepair(step.setRequest(request)));
+    }
+
+    private void send(ItemProto.Builder item) {
+        hub.lanes(loop).send(node, item.build());
+    }
+
+    void onReply(RetainedRepairProto reply) {
+        Consumer<List<Integer>> awaited = awaitedReply;
+        if (awaited != null && reply.getRequest() == request && !isEnded) {
+            awaitedReply = null;
+            windowBytes = Math.max(1, Math.min(BATCH_BYTES, reply.getWindowBytes()));
+            progressNanos = hub.env().nanoTime();
+            awaited.accept(reply.getWantedList());
+        }
+    }
+
+    /** All nodes repair a new one at the same time. In random order, each message is sent by about one of them. */
+    private void begin(List<String> found) {
+        topics = found;
+        for (int i = found.size() > BATCH_TOPICS ? found.size() - 1 : 0; i > 0; i--) {
+            Collections.swap(found, i, hub.env().randomInt(i + 1));
+        }
+        offerNext();
+    }
+
+    private void offerNext() {
+        RetainedRepairProto.Builder step = RetainedRepairProto.newBuilder();
+        List<String> offered = new ArrayList<>();
+        int end = Math.min(topics.size(), next + BATCH_TOPICS);
+        for (long bytes = 0; next < end && bytes < windowBytes; next++) {
+            String topic = topics.get(next);
+            RetainedMessages.Offer offer = retained.offer(topic);
+            RetainedMessages.Copy removal = offer == null ? retained.copy(topic, null) : null;
+            if (offer != null) {
+                step.addOffers(RetainedCopies.encode(offer));
+                offered.add(topic);
+                bytes += offer.weight();
+            } else if (removal != null && removal.message() == null) {
+                step.addRemovals(RetainedCopies.encode(removal));
+                bytes += topic.length();
+            }
+        }
+        if (usesOffers) {
+            ask(
+                    step.setLast(next == topics.size()),
+                    wanted -> transfer(wanted.stream()
+                            .filter(index -> index >= 0 && index < offered.size())
+                            .map(offered::get)
+                            .toList()));
+        } else {
+            step.getRemovalsList()
+                    .forEach(removal -> send(ItemProto.newBuilder().setRetained(removal)));
+            loop.schedule(() -> transfer(offered), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void transfer(List<String> wanted) {
+        transfer(wanted.stream().map(retained::slot).filter(Objects::nonNull).toList(), 0);
+    }
+
+    private void transfer(List<RetainedSlot> slots, int from) {
+        if (isEnded) {
+            return;
+        }
+        if (hub.lanes(loop).isFull(node)) {
+            loop.schedule(() -> transfer(slots, from), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
+        } else if (from < slots.size()) {
+            List<RetainedSlot> batch = RetainedMessages.batch(slots, from);
+            retained.read(batch, false, loop::execute)
+                    .handle((found, unavailable) -> Optional.ofNullable(found))
+                    .thenAccept(read -> loop.execute(() -> read.ifPresentOrElse(
+                            found -> {
+                                send(batch, found);
+                                transfer(slots, from + batch.size());
+                            },
+                            this::end)));
+        } else if (next < topics.size()) {
+            offerNext();
+        } else {
+            end();
+        }
+    }
+
+    private void send(List<RetainedSlot> batch, Map<String, Message> found) {
+        progressNanos = hub.env().nanoTime();
+        for (RetainedSlot slot : batch) {
+            RetainedMessages.Copy copy = retained.copy(slot.topic(), found.get(slot.topic()));
+            if (copy != null) {
+                send(ItemProto.newBuilder().setRetained(RetainedCopies.encode(copy)));
+            }
+        }
+    }
+}

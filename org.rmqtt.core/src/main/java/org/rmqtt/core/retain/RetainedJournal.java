@@ -1,0 +1,197 @@
+package org.rmqtt.core.retain;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
+import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.env.Environment;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reconciles the index of retained messages with a journal that is attached, detached or no longer wanted. Thread-safe. */
+public final class RetainedJournal {
+    private static final Logger LOG = LoggerFactory.getLogger(RetainedJournal.class);
+
+    private final Environment env;
+
+    /** Also the lock. */
+    private final RetainedMessages retained;
+
+    private final RetainedTree trie;
+    private final RetainedPayloads payloads;
+    private final RetainedReader reader;
+
+    RetainedJournal(
+            Environment env,
+            RetainedMessages retained,
+            RetainedTree trie,
+            RetainedPayloads payloads,
+            RetainedReader reader) {
+        this.env = env;
+        this.retained = retained;
+        this.trie = trie;
+        this.payloads = payloads;
+        this.reader = reader;
+    }
+
+    /** The newest record of each topic in a journal, with as many messages as fit into the cache. Confined to one thread at a time. */
+    public final class Recovery {
+        private final Map<String, RetainedSlot> slots = new LinkedHashMap<>();
+        private final List<Long> outdated = new ArrayList<>();
+        private long cacheBytesLeft = payloads.cacheLimit() - payloads.residentBytes();
+        private long lastRecord;
+
+        private Recovery() {}
+
+        /** Adds a record, the oldest first. */
+        public void add(long record, Message message) {
+            RetainedSlot slot = new RetainedSlot(message);
+            slot.record = record;
+            lastRecord = Math.max(lastRecord, record);
+            cacheBytesLeft -= slot.weight();
+            if (cacheBytesLeft < 0) {
+                slot.evict();
+            }
+            RetainedSlot older = slots.put(slot.topic(), slot);
+            if (older != null) {
+                outdated.add(older.record);
+            }
+        }
+    }
+
+    /** Starts to collect the records of a journal. */
+    public Recovery recovery() {
+        return new Recovery();
+    }
+
+    /** Attaches a journal that another process has written. A message in memory is newer than a recovered one. */
+    public void restore(Journal journal, Recovery recovery) {
+        long now = env.currentTimeMillis();
+        synchronized (retained) {
+            // before the journal is attached: their record numbers are those of another one
+            loseEvicted(slot -> {
+                RetainedSlot found = recovery.slots.get(slot.topic());
+                if (found == null || !slot.holds(found.number(), found.createdMillis())) {
+                    return false;
+                }
+                slot.record = found.record;
+                recovery.slots.remove(slot.topic());
+                return true;
+            });
+            payloads.attach(journal, recovery.lastRecord);
+            trie.forEach(payloads::write);
+            recovery.outdated.forEach(journal::drop);
+            for (RetainedSlot slot : recovery.slots.values()) {
+                if (payloads.isPersistent() && !slot.isExpired(now) && trie.slot(slot.topic()) == null) {
+                    retained.recover(slot);
+                } else {
+                    journal.drop(slot.record);
+                }
+            }
+            payloads.trim();
+        }
+    }
+
+    private void loseEvicted(Predicate<RetainedSlot> survives) {
+        List<RetainedSlot> lost = trie.list(slot -> slot.isEvicted() && !survives.test(slot));
+        if (!lost.isEmpty()) {
+            retained.lose(lost);
+        }
+    }
+
+    /**
+     * The journal that was detached has returned, and is about to be rewritten.
+     *
+     * @param isLost whether the journal no longer has a record
+     * @return the records that must stay, because only the journal has their messages
+     */
+    public long[] surviving(LongPredicate isLost) {
+        synchronized (retained) {
+            loseEvicted(slot -> !isLost.test(slot.record));
+            return evictedRecords();
+        }
+    }
+
+    private long[] evictedRecords() {
+        return trie.list(RetainedSlot::isEvicted).stream()
+                .mapToLong(slot -> slot.record)
+                .sorted()
+                .toArray();
+    }
+
+    /** Attaches the journal, which has only the {@link #surviving} records, and writes all other messages to it. */
+    public void resume(Journal journal, long[] surviving) {
+        synchronized (retained) {
+            long[] needed = evictedRecords();
+            payloads.attach(journal, surviving.length == 0 ? 0 : surviving[surviving.length - 1]);
+            // replaced or removed since they were listed
+            Arrays.stream(surviving)
+                    .filter(record -> Arrays.binarySearch(needed, record) < 0)
+                    .forEach(journal::drop);
+            trie.forEach(payloads::write);
+            payloads.trim();
+        }
+    }
+
+    /** Writes and reads no more. Evicted messages stay in the index, and their readers wait for the journal's return. */
+    public void detach() {
+        synchronized (retained) {
+            payloads.detach();
+        }
+        reader.abort();
+        if (payloads.evicted() > 0) {
+            LOG.info(
+                    "Session storage stopped: {} retained messages are only on disk, and are unavailable until it runs again",
+                    payloads.evicted());
+        }
+    }
+
+    /** Sets whether the journal persists retained messages. If not, this blocks while it moves them to memory. */
+    public void setPersistent(boolean isPersistent) {
+        synchronized (retained) {
+            if (payloads.isPersistent() == isPersistent) {
+                return;
+            }
+            payloads.setPersistent(isPersistent);
+            trie.forEach(isPersistent ? payloads::write : payloads::unwrite);
+            payloads.trim();
+        }
+        if (!isPersistent) {
+            moveToMemory();
+        }
+    }
+
+    private void moveToMemory() {
+        String reason = "the memory limit is reached";
+        try {
+            retained.forEachBlocking(trie.list(RetainedSlot::isEvicted), this::moveToMemory);
+        } catch (IllegalStateException e) {
+            reason = e.getMessage();
+        }
+        if (payloads.evicted() > 0) {
+            LOG.warn(
+                    "Cannot move {} retained messages to memory: {}; they stay in the session storage until the next restart",
+                    payloads.evicted(),
+                    reason);
+        }
+    }
+
+    private boolean moveToMemory(Message message) {
+        synchronized (retained) {
+            RetainedSlot slot = trie.slot(message.topic());
+            if (slot != null && slot.isEvicted() && slot.holds(message)) {
+                if (!payloads.admits(slot.weight())) {
+                    return false;
+                }
+                payloads.load(slot, message);
+                payloads.unwrite(slot);
+            }
+            return true;
+        }
+    }
+}

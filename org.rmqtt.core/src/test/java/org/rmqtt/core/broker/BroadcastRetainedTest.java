@@ -1,0 +1,48 @@
+package org.rmqtt.core.broker;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
+
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.retain.RetainedMessages;
+
+/** Retained messages that are only on disk, in a broadcast cluster. */
+class BroadcastRetainedTest {
+    private static final int TOPICS = 150;
+
+    private static Message message(int number) {
+        Origin origin = new Origin(Origin.Kind.CUSTOM, 1, "p", null, null);
+        return new Message(
+                "r/" + number,
+                new byte[10_000],
+                QoS.AT_LEAST_ONCE,
+                true,
+                MessageProperties.NONE,
+                origin,
+                System.currentTimeMillis(),
+                number);
+    }
+
+    @Test
+    void aNodeThatJoinsGetsTheEvictedOnes() {
+        try (TestMesh mesh = new TestMesh(2)) {
+            mesh.leave(2);
+            mesh.brokers.broker(1).memory().setLimit(4 << 20);
+            RetainedMessages source = mesh.brokers.broker(1).retained();
+            for (int i = 1; i <= TOPICS; i++) {
+                assertThat(source.accept(message(i))).isEqualTo(RetainedMessages.Outcome.STORED);
+            }
+            until("some are evicted", () -> source.evicted() > TOPICS / 4);
+
+            mesh.join(2);
+
+            until("node 2 has all", () -> mesh.brokers.broker(2).retained().count() == TOPICS);
+            assertThat(mesh.runtime(2).retained("#", 0, TOPICS))
+                    .allMatch(message -> message.payload().length == 10_000);
+        }
+    }
+}
