@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -170,14 +170,16 @@ final class RetainedRepair {
             loop.schedule(() -> transfer(slots, from), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         } else if (from < slots.size()) {
             List<RetainedSlot> batch = RetainedMessages.batch(slots, from);
-            retained.read(batch, false, loop::execute)
-                    .handle((found, unavailable) -> Optional.ofNullable(found))
-                    .thenAccept(read -> loop.execute(() -> read.ifPresentOrElse(
-                            found -> {
-                                send(batch, found);
-                                transfer(slots, from + batch.size());
-                            },
-                            this::end)));
+            CompletableFuture<Map<String, Message>> read = retained.read(batch, false, loop);
+            // a task of its own, so that a failure in it reaches the loop instead of a future
+            var unused = read.whenComplete((found, failure) -> loop.execute(() -> {
+                if (failure == null) {
+                    send(batch, found);
+                    transfer(slots, from + batch.size());
+                } else {
+                    end();
+                }
+            }));
         } else if (next < topics.size()) {
             offerNext();
         } else {

@@ -1,6 +1,8 @@
 package org.rmqtt.core.retain;
 
 import java.util.ArrayDeque;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
@@ -36,8 +38,8 @@ final class RetainedPayloads {
     private int removedInCache;
     private volatile @Nullable Journal journal;
     private volatile boolean isPersistent = true;
-    private volatile long residentBytes;
-    private volatile int evicted;
+    private final AtomicLong resident = new AtomicLong();
+    private final AtomicInteger evicted = new AtomicInteger();
     private volatile boolean isSyncing;
     private long lastRecord;
     private long durableRecord;
@@ -69,17 +71,17 @@ final class RetainedPayloads {
 
     /** How many messages only the journal has; any thread. */
     int evicted() {
-        return evicted;
+        return evicted.get();
     }
 
     /** The size of the messages in memory; any thread. */
     long residentBytes() {
-        return residentBytes;
+        return resident.get();
     }
 
     /** Any thread. */
     long cacheLimit() {
-        return Math.max(0, budget.free() + residentBytes) / CACHE_DIVISOR;
+        return Math.max(0, budget.free() + resident.get()) / CACHE_DIVISOR;
     }
 
     // ---- admission
@@ -94,7 +96,7 @@ final class RetainedPayloads {
     }
 
     private boolean hasTooManyUnwritten() {
-        return residentBytes > cacheLimit() + budget.limit() / BACKLOG_DIVISOR;
+        return resident.get() > cacheLimit() + budget.limit() / BACKLOG_DIVISOR;
     }
 
     /** Whether the journal is full or has failed; any thread. */
@@ -124,9 +126,9 @@ final class RetainedPayloads {
         if (target() == null) {
             return false;
         }
-        evictDownTo(residentBytes - index - weight);
+        evictDownTo(resident.get() - index - weight);
         // the payload is in memory only until it is written
-        return admits(index + weight) || !hasTooManyUnwritten() && admits(index);
+        return admits(index + weight) || (!hasTooManyUnwritten() && admits(index));
     }
 
     boolean admits(long bytes) {
@@ -138,7 +140,7 @@ final class RetainedPayloads {
     /** A slot has been added to the index; it is evicted if it was recovered without its message. */
     void added(RetainedSlot slot) {
         if (slot.isEvicted()) {
-            evicted++;
+            evicted.incrementAndGet();
             return;
         }
         charge(slot.weight());
@@ -153,7 +155,7 @@ final class RetainedPayloads {
     /** The message of a slot has been replaced. */
     void replaced(RetainedSlot slot, int oldWeight, boolean wasEvicted) {
         if (wasEvicted) {
-            evicted--;
+            evicted.decrementAndGet();
         }
         charge(slot.weight() - (wasEvicted ? 0 : oldWeight));
         grown(slot.weight() - oldWeight);
@@ -167,7 +169,7 @@ final class RetainedPayloads {
     /** A slot is about to be removed from the index. */
     void removing(RetainedSlot slot) {
         if (slot.isEvicted()) {
-            evicted--;
+            evicted.decrementAndGet();
         } else {
             charge(-slot.weight());
         }
@@ -187,7 +189,7 @@ final class RetainedPayloads {
 
     private void charge(long bytes) {
         if (bytes != 0) {
-            residentBytes += bytes;
+            resident.addAndGet(bytes);
             budget.add(Holder.RETAINED, bytes);
         }
     }
@@ -243,7 +245,7 @@ final class RetainedPayloads {
     void offer(RetainedSlot slot, Message read) {
         if (target() != null && slot.isEvicted()) {
             evictDownTo(cacheLimit() - slot.weight());
-            if (residentBytes + slot.weight() <= cacheLimit()) {
+            if (resident.get() + slot.weight() <= cacheLimit()) {
                 load(slot, read);
                 enqueue(slot);
             }
@@ -253,18 +255,18 @@ final class RetainedPayloads {
     /** Brings an evicted message back into memory. */
     void load(RetainedSlot slot, Message read) {
         slot.load(read);
-        evicted--;
+        evicted.decrementAndGet();
         charge(slot.weight());
     }
 
     /** Evicts what exceeds the cache limit, now or as soon as it is durable. */
     void trim() {
         Journal current = target();
-        if (current == null || isSyncing || residentBytes <= cacheLimit()) {
+        if (current == null || isSyncing || resident.get() <= cacheLimit()) {
             return;
         }
         evictDownTo(cacheLimit());
-        if (residentBytes > cacheLimit() && lastRecord > durableRecord) {
+        if (resident.get() > cacheLimit() && lastRecord > durableRecord) {
             long upTo = lastRecord;
             isSyncing = true;
             current.whenKept(() -> synced(current, upTo));
@@ -283,7 +285,7 @@ final class RetainedPayloads {
 
     /** A message that is not durable yet goes to the end of the queue. While a sync is in flight, one such message ends the search. */
     private void evictDownTo(long bytes) {
-        for (int left = cache.size(); left > 0 && residentBytes > bytes; left--) {
+        for (int left = cache.size(); left > 0 && resident.get() > bytes; left--) {
             RetainedSlot slot = cache.remove();
             if (slot.record > durableRecord) {
                 cache.add(slot);
@@ -297,7 +299,7 @@ final class RetainedPayloads {
                 removedInCache--;
             } else if (slot.record != 0) {
                 slot.evict();
-                evicted++;
+                evicted.incrementAndGet();
                 charge(-slot.weight());
             }
         }

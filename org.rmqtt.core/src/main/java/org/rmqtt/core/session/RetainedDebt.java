@@ -161,7 +161,7 @@ final class RetainedDebt {
         }
         isReading = true;
         SessionLoop loop = session.loop();
-        store.read(slots, true, loop::execute).whenComplete((found, failure) -> {
+        store.read(slots, true, loop).whenComplete((found, failure) -> {
             if (failure == null) {
                 loop.execute(() -> resume(found));
             } else {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantQuota;
@@ -14,7 +15,7 @@ final class RetainedQuota {
     private RetainedQuota() {}
 
     /** The quota that retaining a message would exceed, or null. Deleting a message, or replacing it by a smaller one, never does. */
-    static RetainRefusal refusalOf(SessionServices services, Message message) {
+    static @Nullable RetainRefusal refusalOf(SessionServices services, Message message) {
         Tenant tenant = Tenant.of(DirectTopics.shown(message.topic()));
         if (tenant == null || message.payload().length == 0) {
             return null;
@@ -27,7 +28,7 @@ final class RetainedQuota {
         if (old == null && quota.maxRetainedMessages() > 0 && usage.messages() >= quota.maxRetainedMessages()) {
             return RetainRefusal.TENANT_COUNT;
         }
-        long growth = Weight.of(message) - (old == null ? 0 : old.weight());
+        long growth = (long) Weight.of(message) - (old == null ? 0 : old.weight());
         return growth > 0 && quota.maxRetainedBytes() > 0 && usage.bytes() + growth > quota.maxRetainedBytes()
                 ? RetainRefusal.TENANT_BYTES
                 : null;

@@ -40,7 +40,7 @@ public final class TenantFigures {
         return values;
     }
 
-    /** Gauges with the label {@code tenant}, in the form that {@link Prometheus#meter} reads. */
+    /** Gauges that are labelled with the tenant, in the form that {@link Prometheus#meter} reads. */
     public static JsonArray meters(List<TenantView> tenants) {
         JsonArray meters = new JsonArray();
         for (TenantView tenant : largest(tenants, MAX_LABELS)) {
