@@ -34,6 +34,7 @@ public final class Inbox {
     private long sentRecord;
 
     private char lastPacketId;
+    private int averageBytes;
     /** About how many bytes the live entries behind the last checkpoint have. */
     private long tailBytes;
     /** No checkpoint is written while an entry up to this number is live. */
@@ -198,6 +199,11 @@ public final class Inbox {
 
     // ---- checkpoints
 
+    /** Tells the next checkpoint how large the queued messages are, so that a new primary can charge the backlog to its quota. */
+    public void setQueueSize(int messages, long bytes) {
+        averageBytes = messages == 0 ? averageBytes : (int) (bytes / messages);
+    }
+
     Checkpoints checkpoints() {
         checkpoints = checkpoints == null ? new Checkpoints(this) : checkpoints;
         return checkpoints;
@@ -252,7 +258,7 @@ public final class Inbox {
     }
 
     KeptCheckpointProto.Builder summary() {
-        return KeptCheckpointProto.newBuilder().setOrder(order).setPacketId(lastPacketId).setSentBound(log.sentBound());
+        return KeptCheckpointProto.newBuilder().setOrder(order).setPacketId(lastPacketId).setAverageBytes(averageBytes).setSentBound(log.sentBound());
     }
 
     // ---- duplicates

@@ -53,11 +53,17 @@ public final class InboxLoader {
     /** The entries of which only the numbers are known; they follow those in flight, and precede all others. */
     private final List<NumberRuns> backlog = new ArrayList<>(0);
 
+    /** Of topic and payload, for the entries in {@link #backlog}. */
+    private int averageBytes;
+
     private long entryBytes;
     private final List<Long> unreadable = new ArrayList<>(0);
 
     /** Indexes of the entries in the order of the queue. */
     private int[] queue;
+
+    /** The size of the entries that have not been restored to memory. */
+    private long unrestoredBytes;
 
     /** {@code payload} is null if the message is in the entry. */
     private record Loaded(KeptEntryProto entry, Message payload, boolean isShared) {}
@@ -116,13 +122,16 @@ public final class InboxLoader {
 
     /** Adds the entries that another set of the scan has passed on; they stay in the journal. */
     void inherit(InboxLoader other, LongPredicate which) {
+        int before = index.size();
         index.addAll(other.index, which);
+        unrestoredBytes += other.unrestoredBytes / Math.max(1, other.index.size()) * (index.size() - before);
     }
 
     private void index(long number, KeptEntryProto entry, MessageHeader known) throws InvalidProtocolBufferException {
         MessageHeader header = known == null ? MessageHeader.parse(entry.getContent()) : known;
         long filterNumber = header.isOnce() || isFailover ? MessageNumbers.of(header.number(), entry.getShare()) : 0;
         index.add(number, entry, filterNumber, header.isOnce());
+        unrestoredBytes += header.size();
     }
 
     private void skip(long number, Exception cause) {
@@ -241,6 +250,7 @@ public final class InboxLoader {
             }
         }
         checkpoint.getRecentList().forEach(number -> addRecent(inbox, number));
+        averageBytes = checkpoint.getAverageBytes();
         long lastOrder = queue.length == 0 ? 0 : index.order(queue[queue.length - 1]);
         int lastPacketId = lastPacketId(released, checkpoint);
         inbox.restored(Math.max(lastOrder, checkpoint.getOrder()), lastPacketId, sentRecord, entryBytes);
@@ -264,7 +274,9 @@ public final class InboxLoader {
         }
         EvictedQueue all = evicted == null ? new EvictedQueue(inbox) : evicted;
         RecordSet records = inbox.log().records();
+        int before = all.size();
         backlog.forEach(numbers -> all.addAll(numbers, number -> !hasReleased || records.get(number) != null));
+        unrestoredBytes += (long) (all.size() - before) * averageBytes;
         return all;
     }
 
@@ -308,6 +320,7 @@ public final class InboxLoader {
                 InboxEntry entry = InboxEntry.recovered(inbox, number, found.entry(), message, found.isShared());
                 log.records().load(number, entry);
                 entries.add(entry);
+                unrestoredBytes -= MessageHeader.of(message).size();
                 sent += place < mayBeSent ? 1 : 0;
             } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
                 skip(number, e);
@@ -315,6 +328,9 @@ public final class InboxLoader {
             }
         }
         evicted = head == queue.length ? queueBacklog(inbox, evicted, !released.isEmpty()) : evicted;
+        if (evicted != null) {
+            evicted.recoveredBytes = unrestoredBytes;
+        }
         return new RecoveredContent(released, entries, sent, evicted, lastPacketId, pendingRetained, delayed);
     }
 

@@ -64,6 +64,8 @@ record OutboundContent(Outbound outbound) {
         sent.forEach(outbound.memory()::sent);
         newer.forEach(queued -> queue().put(persisted(queued)));
         queue().trim();
+        session().inbox().setQueueSize(queue().size(), queue().bytes());
+        outbound.updateQuota();
         if (!queue().isEmpty()) {
             session().context().counters().queued(queue().size());
         }
