@@ -77,6 +77,11 @@ public interface Journal {
         return 0;
     }
 
+    /** The heap that the journal uses to locate its records, in bytes. Valid after {@link #recover}; any thread. */
+    default long indexBytes() {
+        return 0;
+    }
+
     /** Forgets every record, those not written yet included. */
     void clear();
 }

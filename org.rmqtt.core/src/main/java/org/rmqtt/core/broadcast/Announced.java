@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
 import org.rmqtt.wire.PresenceProto;
@@ -17,6 +18,7 @@ final class Announced {
     /** Those of the filters that are of shared groups. */
     final Set<String> groups = new HashSet<>();
 
+    private volatile long weight;
     private long row;
 
     /** What was known before this row and has not been said again; it holds until the row is complete. */
@@ -42,7 +44,7 @@ final class Announced {
         }
         news.getClientsMap().forEach((id, presence) -> {
             oldClients.remove(id);
-            clients.compute(id, (same, before) -> presence.getGone() ? null : presence);
+            putClient(id, presence.getGone() ? null : presence);
         });
         news.getFiltersMap().forEach((filter, demand) -> {
             oldFilters.remove(filter);
@@ -50,7 +52,7 @@ final class Announced {
         });
         Set<String> changed = new HashSet<>(news.getFiltersMap().keySet());
         if (news.getComplete()) {
-            oldClients.forEach(clients::remove);
+            oldClients.forEach(id -> putClient(id, null));
             oldFilters.forEach(filter -> put(filter, DemandProto.NOBODY));
             changed.addAll(oldFilters);
             oldClients = new HashSet<>();
@@ -59,12 +61,24 @@ final class Announced {
         return changed;
     }
 
+    /** The heap that all this is charged; any thread. */
+    long weight() {
+        return weight;
+    }
+
+    private void putClient(String id, PresenceProto presence) {
+        PresenceProto before = presence == null ? clients.remove(id) : clients.put(id, presence);
+        weight += ((presence == null ? 0 : 1) - (before == null ? 0 : 1)) * StateWeight.announcement(id);
+    }
+
     void put(String filter, DemandProto demand) {
+        int before = filters.size();
         if (demand == DemandProto.NOBODY) {
             filters.remove(filter);
             groups.remove(filter);
         } else if (filters.put(filter, demand) == null && PeerLink.isGroup(filter)) {
             groups.add(filter);
         }
+        weight += (filters.size() - before) * StateWeight.announcement(filter);
     }
 }

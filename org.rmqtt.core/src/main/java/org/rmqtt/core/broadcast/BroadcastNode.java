@@ -20,6 +20,7 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.cluster.ClusterParts;
 import org.rmqtt.core.cluster.Termination;
+import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
@@ -198,6 +199,21 @@ public final class BroadcastNode implements Broadcast, AutoCloseable {
                 new Leftovers(host, gate.get(), peer, () -> logs.get() == log, () -> known.remove(peer)).look();
             }));
         }
+    }
+
+    /** The limit that the memory of the other nodes sets; any thread. */
+    public PeerLimit peerLimit() {
+        Mesh now = mesh;
+        return now == null ? PeerLimit.NONE : now.peers().map(PeerNode::limit).reduce(PeerLimit.NONE, PeerLimit::and);
+    }
+
+    /** The heap of what this node and the others have announced; any thread. */
+    public long weight() {
+        long bytes = inventory.weight();
+        for (PeerNode.Known peer : known.values()) {
+            bytes += peer.announced().weight();
+        }
+        return bytes;
     }
 
     // ---- for operators

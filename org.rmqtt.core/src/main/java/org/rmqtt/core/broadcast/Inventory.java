@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
@@ -27,6 +28,7 @@ final class Inventory implements StateObserver {
     private final Map<String, Demand> filters = new HashMap<>();
     private final List<Reader> readers = new ArrayList<>();
     private volatile boolean isOn;
+    private volatile long weight;
 
     /** What is to be said to one node. */
     record Reader(Untold<DemandProto> filters, Untold<PresenceProto> clients) {}
@@ -60,6 +62,7 @@ final class Inventory implements StateObserver {
         readers.clear();
         clients.clear();
         filters.clear();
+        weight = 0;
         isOn = state != null;
         for (ClientRecord client : isOn ? state.clients() : List.<ClientRecord>of()) {
             if (counts(client)) {
@@ -67,6 +70,11 @@ final class Inventory implements StateObserver {
                 client.subscriptions().forEach(each -> subscribed(client, each));
             }
         }
+    }
+
+    /** The heap that this is charged. */
+    long weight() {
+        return weight;
     }
 
     boolean isOn() {
@@ -153,7 +161,9 @@ final class Inventory implements StateObserver {
     }
 
     private void put(String clientId, Client client) {
-        clients.put(clientId, client);
+        if (clients.put(clientId, client) == null) {
+            weight += StateWeight.announcement(clientId);
+        }
         readers.forEach(reader -> reader.clients.add(clientId, client.presence));
     }
 
@@ -161,7 +171,9 @@ final class Inventory implements StateObserver {
     public void removed(ClientRecord client, Removal why) {
         if (counts(client)) {
             synchronized (this) {
-                clients.remove(client.clientId());
+                if (clients.remove(client.clientId()) != null) {
+                    weight -= StateWeight.announcement(client.clientId());
+                }
                 PresenceProto gone = PresenceProto.newBuilder().setGone(true).build();
                 readers.forEach(reader -> reader.clients.add(client.clientId(), gone));
             }
@@ -192,6 +204,7 @@ final class Inventory implements StateObserver {
     }
 
     private void count(String filter, int subscribers, int connected) {
+        int size = filters.size();
         Demand demand = filters.computeIfAbsent(filter, any -> new Demand());
         DemandProto before = demand.told();
         demand.subscribers += subscribers;
@@ -199,6 +212,7 @@ final class Inventory implements StateObserver {
         if (demand.subscribers == 0) {
             filters.remove(filter);
         }
+        weight += (filters.size() - size) * StateWeight.announcement(filter);
         if (demand.told() != before) {
             readers.forEach(reader -> reader.filters.add(filter, demand.told()));
         }

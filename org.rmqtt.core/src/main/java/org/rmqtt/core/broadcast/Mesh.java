@@ -246,6 +246,9 @@ final class Mesh implements PeerListener {
                                         PeerNode.PATIENCE_MILLIS / 2))
                 .thenApply(done -> ResponseProto.newBuilder()
                         .setRetainedDigest(host.services().retained().digest())
+                        .setStateFree(host.stateBudget().ownLimit()
+                                - host.stateBudget().used())
+                        .setIndexFull(host.stateBudget().isIndexFull())
                         .build());
     }
 

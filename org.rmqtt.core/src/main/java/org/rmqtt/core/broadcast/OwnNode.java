@@ -11,6 +11,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.Session;
@@ -38,6 +39,10 @@ record OwnNode(
 
     Environment env() {
         return services.env();
+    }
+
+    StateBudget stateBudget() {
+        return nodeDelivery.on(loops.get(0)).memory().budget().state();
     }
 
     /** The loop that serves another node. */

@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.state.InnerIds;
 import org.rmqtt.core.wire.WireMessages;
@@ -61,6 +62,7 @@ final class PeerNode {
     private CompletableFuture<Void> opening;
     private volatile PeerLink link;
     private volatile boolean isUp;
+    private volatile PeerLimit limit = PeerLimit.NONE;
     private boolean isFailing = true;
     private boolean isClosed;
     private long failingSince;
@@ -88,6 +90,18 @@ final class PeerNode {
     /** Any thread. */
     boolean isUp() {
         return isUp;
+    }
+
+    /** The limit that the node's memory sets; any thread. */
+    PeerLimit limit() {
+        return isUp ? limit : limit.unreachable();
+    }
+
+    /** The node holds the clients and filters of this one, so it grows by about as much as the state here. */
+    private void noteMemory(ResponseProto answer) {
+        long capacity =
+                answer.hasStateFree() ? Math.max(1, host.stateBudget().replicated() + answer.getStateFree()) : 0;
+        limit = PeerLimit.of(id, capacity, answer.getIndexFull());
     }
 
     /** Not before it has been asked once. */
@@ -187,6 +201,7 @@ final class PeerNode {
                         forget();
                         return false;
                     }
+                    noteMemory(answer);
                     compare(answer.getRetainedDigest());
                     return isAll;
                 });

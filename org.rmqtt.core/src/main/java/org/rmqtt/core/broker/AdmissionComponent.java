@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -34,7 +35,13 @@ public final class AdmissionComponent implements AlarmSource, Readiness {
 
     @Override
     public List<AlarmSource.Condition> conditions() {
-        return outage(true).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream()
+        return Stream.concat(
+                        outage(true).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream(),
+                        broker
+                                .stateMeter()
+                                .alarm()
+                                .map(text -> new AlarmSource.Condition("memory", "state", text))
+                                .stream())
                 .toList();
     }
 

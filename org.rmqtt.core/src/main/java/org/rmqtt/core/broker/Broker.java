@@ -94,6 +94,8 @@ public final class Broker implements AutoCloseable {
     private final Feeds feeds;
     private final BroadcastNode broadcast;
     private final Passage passage = new Passage();
+    private final StateMeter stateMeter = new StateMeter(this);
+    private volatile boolean hasBegun;
     private volatile boolean closed;
 
     /** A standalone node without a journal. */
@@ -163,6 +165,10 @@ public final class Broker implements AutoCloseable {
         keeper = new JournalBinding(
                 env, List.of(keptClients, inboxes, keptRetained, new PersistentDelayed(env, delayed)), passage);
 
+        cluster.stateMachine().measureSnapshotsIn(keeper.storeSize());
+        memory.state().measureWith(stateMeter);
+        limits.findSessionsWith(clientId -> routing.current().hasClient(clientId));
+        loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         connections.forEach(LoopConnections::start);
         loops.get(0).schedule(this::sweep, SWEEP_SECONDS, TimeUnit.SECONDS);
         loops.get(0).schedule(this::sample, SAMPLE_SECONDS, TimeUnit.SECONDS);
@@ -198,6 +204,22 @@ public final class Broker implements AutoCloseable {
             }
             loops.get(0).schedule(this::sample, SAMPLE_SECONDS, TimeUnit.SECONDS);
         }
+    }
+
+    private void measureState() {
+        if (!closed) {
+            stateMeter.sample();
+            loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
+        }
+    }
+
+    StateMeter stateMeter() {
+        return stateMeter;
+    }
+
+    /** Whether the node is still loading its journal, or the state of the cluster that it was started for. */
+    boolean isStarting() {
+        return !closed && (!hasBegun || keeper.isRecovering() || cluster.isJoining());
     }
 
     private void sweep() {
@@ -247,6 +269,7 @@ public final class Broker implements AutoCloseable {
 
     /** Everything that was persisted has been recovered: starts what needs that. */
     public void begin() {
+        hasBegun = true;
         broadcast.begin();
         feeds.begin();
     }

@@ -13,6 +13,7 @@ import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.memory.StateBudget;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -77,6 +78,16 @@ public final class MqttComponent {
                         + " the limit are dropped or rejected.")
         @Takes(from = "1", to = "90")
         int max__memory__percent() default MemoryBudget.DEFAULT_PERCENT;
+
+        /** How much memory for client state. */
+        @AttributeDefinition(
+                name = "Memory limit for client state",
+                description = "The percentage of the maximum heap, less 32 MB for the broker itself, that sessions,"
+                        + " subscriptions, connections and the index of persisted messages may use. At the limit,"
+                        + " new sessions and subscriptions are refused with 0x97 (Quota exceeded). Above 50, a node"
+                        + " may be unable to restart with the same heap.")
+        @Takes(from = "1", to = "85")
+        int max__state__percent() default StateBudget.DEFAULT_PERCENT;
     }
 
     private final Broker broker;
@@ -94,6 +105,7 @@ public final class MqttComponent {
             Config config = new Settings("org.rmqtt.mqtt").as(Config.class, properties);
             broker.delayed().configure(config.delayed__publish__max(), config.delayed__publish__immediate());
             broker.memory().setLimit(MemoryBudget.heapShare(broker.env(), config.max__memory__percent()));
+            broker.memory().state().setPercent(config.max__state__percent());
             broker.limits().setMaxSessions(config.max__sessions());
             broker.registry().setStoresQos0(config.mqueue__store__qos0());
             broker.limits().setMaxWillBytes((int) ConfigValues.parseSize(config.max__will__size()));

@@ -79,6 +79,7 @@ final class Stats {
         for (Holder holder : Holder.values()) {
             stats.put("memory.messages." + holder.figure(), broker.memory().held(holder));
         }
+        broker.stateMeter().addGauges(stats);
         return stats;
     }
 

@@ -29,6 +29,7 @@ import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -500,8 +501,14 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return context.delivery().memory().budget();
     }
 
+    /** The heap that this connection is charged. */
+    int weight() {
+        return StateWeight.connection(connection.info().listener());
+    }
+
     private void gone(ReasonCode reason, String detail) {
         memory().add(Holder.WILLS, -willBytes);
+        memory().state().addConnection(-weight());
         state = State.CLOSED;
         contexts.connections(context.loop()).remove(this);
         context.clientEvents().disconnected(client, reason, detail);
@@ -525,6 +532,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     void connected(Session itsSession, ClientInfo itsClient, long keepAlive, long expirySeconds, int itsWillBytes) {
         willBytes = itsWillBytes;
         memory().add(Holder.WILLS, willBytes);
+        memory().state().addConnection(weight());
+        context.services()
+                .registry()
+                .weighIdentity(itsSession, StateWeight.identity(itsClient.clientId(), itsClient.username()));
         state = State.CONNECTED;
         connecting = null;
         session = itsSession;

@@ -24,6 +24,8 @@ import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.memory.StateBudget;
+import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
@@ -78,6 +80,9 @@ final class ConnectFlow {
     private boolean wasLeftBehind;
     private boolean settled;
     private int willBytes;
+
+    /** Of the state budget, while the claim is in flight. */
+    private long reservedBytes;
 
     /** Null unless other nodes wait with the session until this CONNECT is answered. */
     private Runnable fetched;
@@ -365,7 +370,26 @@ final class ConnectFlow {
                     "CONNACK exceeds the client's Maximum Packet Size of " + check.maximumPacketSize()));
             return;
         }
-        claim();
+        if (connection.info().isInner() || reserveMemory()) {
+            claim();
+        } else {
+            client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
+            refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the memory limit for client state is reached"));
+        }
+    }
+
+    private boolean reserveMemory() {
+        StateBudget budget = client.memory().state();
+        boolean exists = contexts.limits().hasSession(info.clientId());
+        long bytes = client.weight()
+                + StateWeight.identity(info.clientId(), info.username())
+                + (exists
+                        ? willBytes
+                        : StateWeight.SESSION
+                                + StateWeight.client(info.clientId(), check.sessionExpirySeconds() > 0, willBytes));
+        boolean fits = exists ? budget.reserveToResume(bytes, will != null) : budget.reserve(bytes);
+        reservedBytes = fits ? bytes : 0;
+        return fits;
     }
 
     private void claim() {
@@ -422,6 +446,8 @@ final class ConnectFlow {
     }
 
     private void onClaimReply(CommandReply reply) {
+        client.memory().state().release(reservedBytes);
+        reservedBytes = 0;
         if (reply instanceof CommandReply.Claimed granted) {
             claim = granted;
             seenIndex = granted.epoch();

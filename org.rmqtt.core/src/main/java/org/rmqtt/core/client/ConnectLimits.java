@@ -1,5 +1,7 @@
 package org.rmqtt.core.client;
 
+import java.util.function.Predicate;
+
 /** Limits of the whole node that a CONNECT meets; may be changed at any time by any thread. */
 public final class ConnectLimits {
     private static final int MAX_WILL_BYTES = 128 * 1024;
@@ -8,6 +10,7 @@ public final class ConnectLimits {
     private volatile boolean hasSharedSubscriptions = true;
     private volatile int maxWillBytes = MAX_WILL_BYTES;
     private volatile boolean shuttingDown;
+    private volatile Predicate<String> hasSession = clientId -> false;
 
     /** RMQTT's {@code mqtt.max_sessions}; 0 for no limit. */
     public void setMaxSessions(int newMax) {
@@ -27,6 +30,15 @@ public final class ConnectLimits {
     /** Undoes {@link #shutDown}. */
     public void reopen() {
         shuttingDown = false;
+    }
+
+    /** Sets who knows whether a client has a session on any node. */
+    public void findSessionsWith(Predicate<String> newHasSession) {
+        hasSession = newHasSession;
+    }
+
+    boolean hasSession(String clientId) {
+        return hasSession.test(clientId);
     }
 
     int maxWillBytes() {

@@ -247,13 +247,28 @@ final class SubscribeFlow {
     }
 
     private void submit(Pending pending) {
+        SubscriptionReservation reservation = new SubscriptionReservation(session, pending.wanted);
+        int kept = 0;
+        for (int i = 0; i < pending.wanted.size(); i++) {
+            if (reservation.isRefused(i)) {
+                pending.codes[pending.places.get(i)] = ReasonCode.QUOTA_EXCEEDED;
+                session.forgetRewrite(pending.wanted.get(i).filter().text());
+            } else {
+                pending.wanted.set(kept, pending.wanted.get(i));
+                pending.places.set(kept++, pending.places.get(i));
+            }
+        }
+        pending.wanted.subList(kept, pending.wanted.size()).clear();
+        pending.places.subList(kept, pending.places.size()).clear();
         if (pending.wanted.isEmpty()) {
             answer(pending);
             return;
         }
         boolean everywhere = context.services().cluster().subscribeAckAll();
-        Subscribing.submitSubscribe(
-                session, List.copyOf(pending.wanted), everywhere, reply -> onSubscribed(pending, reply));
+        Subscribing.submitSubscribe(session, List.copyOf(pending.wanted), everywhere, reply -> {
+            reservation.release();
+            onSubscribed(pending, reply);
+        });
     }
 
     private void onSubscribed(Pending pending, CommandReply reply) {

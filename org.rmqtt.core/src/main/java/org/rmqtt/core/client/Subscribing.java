@@ -37,7 +37,17 @@ public final class Subscribing {
                 done.complete(refusalCode(reply));
             }
         };
-        session.loop().execute(() -> submitSubscribe(session, List.of(wanted), false, then));
+        session.loop().execute(() -> {
+            SubscriptionReservation reservation = new SubscriptionReservation(session, List.of(wanted));
+            if (reservation.isRefused(0)) {
+                done.complete(ReasonCode.QUOTA_EXCEEDED);
+                return;
+            }
+            submitSubscribe(session, List.of(wanted), false, reply -> {
+                reservation.release();
+                then.accept(reply);
+            });
+        });
         return done;
     }
 

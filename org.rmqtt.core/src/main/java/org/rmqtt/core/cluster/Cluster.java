@@ -26,6 +26,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.MovedClient;
 import org.rmqtt.core.peer.PeerHub;
@@ -584,6 +585,17 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     /** Whether this node has a place in a cluster; any thread. */
     public boolean isMember() {
         return membership.isInCluster();
+    }
+
+    /** Whether this node waits for its cluster, or is joining it; any thread. */
+    public boolean isJoining() {
+        Membership now = membership;
+        return now instanceof Membership.Waiting || now instanceof Membership.Joining;
+    }
+
+    /** The limit that the memory of the other members sets; any thread. */
+    public PeerLimit peerLimit() {
+        return liveness.peerLimit();
     }
 
     /** The copies of inboxes that this node keeps for others. */

@@ -6,6 +6,7 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.log.ReplyHandler;
+import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.Command.NodeRef;
@@ -66,6 +67,7 @@ final class Heartbeat {
                 log.stepDown();
             });
             LogStatus status = log.status();
+            cluster.liveness.updatePeerLimit(status, timeout);
             cluster.liveness.dead(status, timeout).forEach(this::declareDown);
             boolean hasPeers = !cluster.hub.peers().isEmpty();
             cluster.replicas().identity().setHasPeers(hasPeers);
@@ -147,7 +149,15 @@ final class Heartbeat {
         long[] position = cluster.replica.position();
         HeartbeatProto.Builder heartbeat = HeartbeatProto.newBuilder();
         cluster.witnesses.describe(heartbeat);
+        StateBudget memory = cluster.parts
+                .nodeDelivery()
+                .on(cluster.parts.loops().get(0))
+                .memory()
+                .budget()
+                .state();
         return heartbeat
+                .setStateCapacity(memory.capacity())
+                .setIndexFull(memory.isIndexFull())
                 .setDigestIndex(position[0])
                 .setDigest(position[1])
                 .setRetainedDigest(cluster.parts.retained().digest())

@@ -8,6 +8,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.rmqtt.api.cluster.LogStatus;
+import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.StateObserver;
@@ -38,6 +39,10 @@ final class Liveness implements StateObserver {
     /** Those nodes for which this one did. */
     private final Set<Long> gaveWayHere = ConcurrentHashMap.newKeySet();
 
+    /** The last report of each member's memory. It outlasts a failure, because the member must be able to return. */
+    private final Map<Long, PeerLimit> limits = new ConcurrentHashMap<>();
+
+    private volatile PeerLimit peerLimit = PeerLimit.NONE;
     private volatile long joinedNanos;
 
     private record Heard(long nanos, Set<Long> reachable) {}
@@ -62,7 +67,23 @@ final class Liveness implements StateObserver {
         heard.put(node.id(), new Heard(hub.env().nanoTime(), null));
     }
 
+    /** The limit that the memory of other members sets; any thread. */
+    PeerLimit peerLimit() {
+        return peerLimit;
+    }
+
+    /** Brings {@link #peerLimit} up to date, and forgets the nodes that have been removed. */
+    void updatePeerLimit(LogStatus status, long timeoutNanos) {
+        if (!status.members().isEmpty()) {
+            limits.keySet().removeIf(node -> status.members().stream().noneMatch(member -> member.nodeId() == node));
+        }
+        peerLimit = limits.values().stream()
+                .map(limit -> hears(limit.node(), timeoutNanos) ? limit : limit.unreachable())
+                .reduce(PeerLimit.NONE, PeerLimit::and);
+    }
+
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat) {
+        limits.put(fromNode, PeerLimit.of(fromNode, heartbeat.getStateCapacity(), heartbeat.getIndexFull()));
         heard.put(fromNode, new Heard(hub.env().nanoTime(), new HashSet<>(heartbeat.getReachableList())));
         heartbeat
                 .getLogUnreachableList()

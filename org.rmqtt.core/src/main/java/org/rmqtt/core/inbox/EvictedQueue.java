@@ -18,9 +18,6 @@ import org.slf4j.LoggerFactory;
 public final class EvictedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
 
-    /** What a record takes in its {@link RecordTable}. */
-    private static final int RECORD_BYTES = 12;
-
     private static final int RUN_BYTES = 32;
 
     private final Inbox inbox;
@@ -72,7 +69,7 @@ public final class EvictedQueue {
     }
 
     private void weigh() {
-        long now = (long) RECORD_BYTES * numbers.size() + (long) RUN_BYTES * numbers.runs();
+        long now = (long) RUN_BYTES * numbers.runs();
         inbox.delivery().memory().weigh((int) (now - weight));
         weight = now;
     }

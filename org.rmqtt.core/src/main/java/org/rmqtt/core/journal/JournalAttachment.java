@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 
@@ -14,6 +15,7 @@ import org.rmqtt.api.journal.JournalRecord;
 public final class JournalAttachment implements Journal {
     private final Journal journal;
     private final PayloadStore payloads;
+    private final LongAdder records = new LongAdder();
 
     /** The sorted numbers that recovery found; only set while the journal is rewritten from memory. */
     private volatile long[] recovered;
@@ -71,6 +73,7 @@ public final class JournalAttachment implements Journal {
     public long replaceQuietly(List<Long> old, JournalRecord record) {
         long number = journal.append(record);
         old.forEach(journal::drop);
+        records.add(1 - old.size());
         return number;
     }
 
@@ -81,18 +84,33 @@ public final class JournalAttachment implements Journal {
 
     @Override
     public void recover(Visitor visitor) throws IOException {
-        journal.recover(visitor);
+        journal.recover((number, record) -> {
+            records.increment();
+            visitor.visit(number, record);
+        });
+    }
+
+    /** How many records are live. */
+    public long records() {
+        return Math.max(0, records.sum());
+    }
+
+    @Override
+    public long indexBytes() {
+        return journal.indexBytes();
     }
 
     @Override
     public long append(JournalRecord record) {
         changed();
+        records.increment();
         return journal.append(record);
     }
 
     @Override
     public void drop(long number) {
         changed();
+        records.decrement();
         journal.drop(number);
     }
 
@@ -151,6 +169,7 @@ public final class JournalAttachment implements Journal {
 
     @Override
     public void clear() {
+        records.reset();
         journal.clear();
     }
 }

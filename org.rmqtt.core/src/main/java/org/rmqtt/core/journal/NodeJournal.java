@@ -11,6 +11,7 @@ public final class NodeJournal {
     private volatile JournalAttachment journal;
     private volatile SessionNumbers sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
     private volatile boolean isReplicated;
+    private volatile boolean isIndexFull;
 
     /** The journal that was detached last; its records are available again when it returns. */
     private volatile JournalAttachment detached;
@@ -84,16 +85,21 @@ public final class NodeJournal {
         return journal == null ? SessionNumbers.NOT_KEPT : sessions.sessionOf(clientId, epoch);
     }
 
+    /** Sets whether the heap has no room for the index of more records. Publishers are then treated as with a full disk. */
+    public void setIndexFull(boolean full) {
+        isIndexFull = full;
+    }
+
     /** Whether the storage accepts more. */
     public boolean hasRoom() {
         Journal current = journal;
-        return current == null || current.hasRoom();
+        return current == null || !isIndexFull && current.hasRoom();
     }
 
     /** See {@link JournalAttachment#isUnwritable}. */
     public boolean isUnwritable() {
         JournalAttachment current = journal;
-        return current != null && current.isUnwritable();
+        return current != null && (isIndexFull || current.isUnwritable());
     }
 
     /** Notes that a loop has persistent sessions; that is never reset. */

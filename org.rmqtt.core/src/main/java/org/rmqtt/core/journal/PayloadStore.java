@@ -38,6 +38,11 @@ public final class PayloadStore {
         });
     }
 
+    /** How many payloads the index has. */
+    public int size() {
+        return index.size();
+    }
+
     /** A payload that recovery has found; it has no reference yet. */
     public Payload recovered(MessageHeader header, long number) {
         return new Payload(header, number, this);

@@ -23,6 +23,7 @@ import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
@@ -72,6 +73,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private Watcher watcher;
     private volatile CommandLog log;
     private volatile Runnable beforeEntry = () -> {};
+    private volatile StoreSize storeSize = new StoreSize();
     private boolean insideEntry;
 
     /** A log of an older release does not take it, and begins with a state of its own: then it means nothing any more. */
@@ -135,6 +137,11 @@ public final class StateReplica implements StateMachine, StateLog {
     /** Does something before the commands of each log entry are applied, without a lock; the applier. */
     public void beforeEntry(Runnable action) {
         beforeEntry = action;
+    }
+
+    /** Sets who estimates the heap that snapshots need. */
+    public void measureSnapshotsIn(StoreSize size) {
+        storeSize = size;
     }
 
     /** Uses a log from now on; null for none. */
@@ -271,7 +278,7 @@ public final class StateReplica implements StateMachine, StateLog {
 
     @Override
     public void restore(InputStream in) throws IOException {
-        BrokerState restored = BrokerState.read(in, NOBODY);
+        BrokerState restored = BrokerState.read(in, NOBODY, storeSize);
         List<Pending> lost = new ArrayList<>();
 
         synchronized (lock) {

@@ -23,7 +23,7 @@ public final class MemoryBudget {
     private static final int TIGHT = 16;
 
     /** A broker without clients has so many bytes in the heap. */
-    private static final long OWN = 32 << 20;
+    static final long OWN = 32 << 20;
 
     private static final long LEAST = 16 << 20;
 
@@ -33,11 +33,19 @@ public final class MemoryBudget {
     private final AtomicLongArray held = new AtomicLongArray(HOLDERS.length);
     private final ConcurrentHashMap<byte[], Integer> payloads = new ConcurrentHashMap<>();
     private final MemoryNotices notices;
+    private final StateBudget state;
+    private volatile long configuredLimit;
+
+    /** What the client state leaves. Guarded by this. */
+    private long cap = Long.MAX_VALUE;
+
     private volatile long limit;
 
     /** A budget of so many bytes. */
     public MemoryBudget(Environment env, long limit) {
         this.notices = new MemoryNotices(env, this);
+        this.state = new StateBudget(this, heapShare(env, 1));
+        this.configuredLimit = limit;
         this.limit = limit;
     }
 
@@ -47,8 +55,38 @@ public final class MemoryBudget {
     }
 
     /** Changes the bound; what is held beyond it goes as new messages come. */
-    public void setLimit(long newLimit) {
-        limit = newLimit;
+    public synchronized void setLimit(long newLimit) {
+        configuredLimit = newLimit;
+        limit = Math.min(configuredLimit, cap);
+    }
+
+    synchronized void setCap(long newCap) {
+        cap = newCap;
+        limit = Math.min(configuredLimit, cap);
+    }
+
+    long configuredLimit() {
+        return configuredLimit;
+    }
+
+    /** The least limit that admits the messages which cannot be evicted, so that a restarted or new node accepts all of them. */
+    long pinnedLimit() {
+        long retained = held(Holder.RETAINED);
+        long delayed = held(Holder.DELAYED);
+        long wills = held(Holder.WILLS);
+        // retained messages may use four times the free memory, the others as much as is free
+        long free = Math.max(retained / 4, Math.max(delayed, wills));
+        return Math.min(configuredLimit, limitWithFree(retained + delayed + wills + free));
+    }
+
+    /** The limit of which so many bytes are {@link #free} while nothing is used. */
+    static long limitWithFree(long bytes) {
+        return bytes + bytes / (PART - 1);
+    }
+
+    /** The budget of sessions, subscriptions and connections, which shares the heap with this one. */
+    public StateBudget state() {
+        return state;
     }
 
     /** How many bytes messages may take. */

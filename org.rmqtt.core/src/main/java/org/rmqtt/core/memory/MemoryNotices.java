@@ -18,10 +18,13 @@ public final class MemoryNotices {
     private static final long PAUSE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int MEGABYTE = 1024 * 1024;
 
+    /** The index for client state, after those of the holders. */
+    private static final int STATE = Holder.values().length;
+
     private final Environment env;
     private final MemoryBudget budget;
-    private final AtomicLongArray nextNanos = new AtomicLongArray(Holder.values().length);
-    private final LongAdder[] unsaid = new LongAdder[Holder.values().length];
+    private final AtomicLongArray nextNanos = new AtomicLongArray(STATE + 1);
+    private final LongAdder[] unsaid = new LongAdder[STATE + 1];
     private volatile Counters counters;
 
     MemoryNotices(Environment env, MemoryBudget budget) {
@@ -77,16 +80,32 @@ public final class MemoryNotices {
         }
     }
 
+    /** A CONNECT or a subscription was refused, and counts in the given counter. */
+    public void stateRefused(Counter counter, String clientId) {
+        long count = count(STATE, counter);
+        if (count > 0) {
+            LOG.warn(
+                    "Memory limit reached: refused {} connections and subscriptions, the last one of client {};"
+                            + " client state uses {} of {} MB (mqtt.max_state_percent)",
+                    count,
+                    clientId,
+                    budget.state().used() / MEGABYTE,
+                    budget.state().limit() / MEGABYTE);
+        }
+    }
+
     /** Counts one; gives how many have not been said if it is time to say so, else 0. */
     private long count(Holder holder, Counter counter) {
+        return count(holder.ordinal(), counter);
+    }
+
+    private long count(int index, Counter counter) {
         counters.add(counter);
-        LongAdder count = unsaid[holder.ordinal()];
+        LongAdder count = unsaid[index];
         count.increment();
         long now = env.nanoTime();
-        long next = nextNanos.get(holder.ordinal());
-        return now - next >= 0 && nextNanos.compareAndSet(holder.ordinal(), next, now + PAUSE_NANOS)
-                ? count.sumThenReset()
-                : 0;
+        long next = nextNanos.get(index);
+        return now - next >= 0 && nextNanos.compareAndSet(index, next, now + PAUSE_NANOS) ? count.sumThenReset() : 0;
     }
 
     private String state(Holder holder) {

@@ -1,2 +1,2 @@
-/** The one budget of the heap from which everything takes that holds messages. */
+/** The heap budgets of messages and of client state. */
 package org.rmqtt.core.memory;

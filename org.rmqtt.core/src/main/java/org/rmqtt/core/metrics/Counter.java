@@ -22,6 +22,8 @@ public enum Counter {
     VERDICT_DISPLACED("client.auth.verdicts.displaced"),
     /** Subscriptions ended because they are not allowed any more. */
     SUBSCRIPTION_REVOKED("client.subscribe.revoked"),
+    CONNECT_REFUSED_MEMORY("client.connect.refused.memory"),
+    SUBSCRIBE_REFUSED_MEMORY("client.subscribe.refused.memory"),
     /** Times that a client was not read because it was over a rate. */
     THROTTLED("client.throttled"),
     SUBSCRIBE("client.subscribe"),

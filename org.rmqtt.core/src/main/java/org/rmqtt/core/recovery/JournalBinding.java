@@ -11,6 +11,7 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Passage;
+import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,6 +24,7 @@ public final class JournalBinding {
     private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.keep.Keeper");
 
     private static final long WRITE_SECONDS = 60;
+    private static final int READ_RECORDS = 1000;
 
     /** A will or delayed message in flight may wait for a full disk, or for another node. */
     private static final long PASSAGE_MILLIS = 2000;
@@ -34,6 +36,8 @@ public final class JournalBinding {
 
     private final List<PersistentPart> parts;
     private final Passage passage;
+    private final StoreSize storeSize = new StoreSize();
+    private volatile boolean isRecovering;
     private JournalAttachment current;
 
     /** Whether a journal has gone, so that it may come back. */
@@ -53,57 +57,112 @@ public final class JournalBinding {
      * @throws IOException if the journal cannot be used
      */
     public synchronized void use(Journal offered) throws IOException {
-        JournalAttachment scanned = new JournalAttachment(offered);
-        parts.forEach(part -> part.beginScan(scanned));
-        long[] records = new long[2];
-        LongStream.Builder numbers = LongStream.builder();
-        try (RecordPipeline taking = new RecordPipeline(env, (number, record) -> {
-            if (!isTaken(number, record)) {
-                scanned.drop(number);
-            }
-        })) {
-            scanned.recover((number, bytes) -> {
-                KeptProto record = parse(number, bytes);
-                if (record != null && isOfThisProcess(record)) {
-                    records[1]++;
-                } else if (record != null) {
-                    taking.add(number, record);
+        isRecovering = true;
+        try {
+            JournalAttachment journal = new JournalAttachment(offered);
+            parts.forEach(part -> part.beginScan(journal));
+            long[] outdated = hasLeft ? scanUnlessOwn(journal) : scan(journal);
+            long recovered = outdated == null ? journal.records() : 0;
+            try {
+                if (outdated == null) {
+                    parts.forEach(part -> part.restore(journal));
+                } else {
+                    writeAnew(journal, outdated);
                 }
-                records[0]++;
-                if (hasLeft) {
-                    numbers.add(number);
+            } finally {
+                parts.forEach(PersistentPart::settled);
+            }
+            current = journal;
+            LOG.info("Recovered {} journal records", recovered);
+        } finally {
+            isRecovering = false;
+        }
+    }
+
+    /** Whether {@link #use} is running; any thread. */
+    public boolean isRecovering() {
+        return isRecovering;
+    }
+
+    /** The heap that the stores of this node need. */
+    public StoreSize storeSize() {
+        return storeSize;
+    }
+
+    /** Gives all records to the parts, and returns null. */
+    private long[] scan(JournalAttachment journal) throws IOException {
+        try (StoreSize.Scan size = storeSize.scan("journal");
+                RecordPipeline taking = new RecordPipeline(env, (number, record) -> {
+                    if (RecordWeights.add(record, size)) {
+                        take(journal, number, record);
+                    } else if (size.beginsToDiscard()) {
+                        parts.forEach(part -> part.beginScan(new JournalAttachment(journal)));
+                    }
+                })) {
+            journal.recover((number, bytes) -> {
+                KeptProto record = parse(number, bytes);
+                if (record != null) {
+                    taking.add(number, record, bytes.length);
                 }
             });
             taking.finish();
         }
-        // the payloads that the scan has found are outdated if the journal is rewritten
-        JournalAttachment journal = records[1] > 0 ? new JournalAttachment(offered) : scanned;
-        try {
-            if (records[1] > 0) {
-                writeAnew(journal, numbers.build().toArray());
-            } else {
-                parts.forEach(part -> part.restore(journal));
+        return null;
+    }
+
+    /**
+     * A journal that this process has used before repeats what is in memory, and the heap may have no room for a second copy. So
+     * nothing is collected until it is known whose the records are.
+     *
+     * @return their numbers if they are this process's; null if they have been given to the parts
+     */
+    private long[] scanUnlessOwn(JournalAttachment journal) throws IOException {
+        LongStream.Builder found = LongStream.builder();
+        boolean[] isOwn = new boolean[1];
+        journal.recover((number, bytes) -> {
+            found.add(number);
+            if (!isOwn[0]) {
+                KeptProto record = parse(number, bytes);
+                isOwn[0] = record != null && isOfThisProcess(record);
             }
-        } finally {
-            parts.forEach(PersistentPart::settled);
+        });
+        long[] numbers = found.build().toArray();
+        if (isOwn[0]) {
+            return numbers;
         }
-        current = journal;
-        LOG.info("Recovered {} journal records", records[1] > 0 ? 0 : records[0]);
+        for (int from = 0; from < numbers.length; from += READ_RECORDS) {
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            journal.read(
+                    Arrays.copyOfRange(numbers, from, Math.min(numbers.length, from + READ_RECORDS)),
+                    (number, bytes) -> {
+                        try {
+                            KeptProto record = parse(number, bytes);
+                            if (record != null) {
+                                take(journal, number, record);
+                            }
+                        } catch (RuntimeException e) {
+                            read.completeExceptionally(e);
+                        }
+                    },
+                    () -> read.complete(null));
+            env.join(read);
+        }
+        return null;
     }
 
     /** A full disk may have kept this process from saying that it has left. */
     private boolean isOfThisProcess(KeptProto record) {
         return record.getLeftBy() == process
-                || hasLeft && record.hasStorage() && parts.stream().anyMatch(part -> part.hasWritten(record));
+                || record.hasStorage() && parts.stream().anyMatch(part -> part.hasWritten(record));
     }
 
-    private boolean isTaken(long number, KeptProto record) {
+    private void take(JournalAttachment journal, long number, KeptProto record) {
         for (PersistentPart part : parts) {
             if (part.take(number, record)) {
-                return true;
+                return;
             }
         }
-        return false;
+        journal.drop(number);
     }
 
     /** A crash leaves what was there before, or all that there is now. */

@@ -121,6 +121,11 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     // ---- the journal comes and goes
 
     @Override
+    public void beginScan(JournalAttachment newJournal) {
+        earlier = new RecoveredClients();
+    }
+
+    @Override
     public boolean take(long number, KeptProto record) {
         return earlier.take(number, record);
     }
@@ -240,7 +245,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         Kept kept = new Kept(before.session(), true, client.epoch());
         kept.record = before.number();
         for (Subscription each : client.subscriptions()) {
-            kept.put(each, earlier.useSubscription(before, each.text()));
+            kept.put(each, earlier.useSubscription(each.text()));
         }
         clients.put(client.clientId(), kept);
         if (before.proto().getOnline()) {

@@ -31,6 +31,11 @@ public final class PersistentDelayed implements PersistentPart {
     }
 
     @Override
+    public void beginScan(JournalAttachment journal) {
+        earlier.clear();
+    }
+
+    @Override
     public boolean take(long number, KeptProto record) {
         if (record.getKindCase() != KeptProto.KindCase.DELAYED) {
             return false;

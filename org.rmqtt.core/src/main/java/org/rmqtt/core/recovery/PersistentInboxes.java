@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.Futures;
@@ -63,11 +64,14 @@ public final class PersistentInboxes implements PersistentPart {
         return delivery.on(loop).persistence().journal();
     }
 
-    /** Half of the memory for messages is for those that are recovered. */
+    /** The bytes that recovery may load of queued messages, and again of those that may have been in flight. */
+    private long allowance() {
+        return delivery.on(loops.get(0)).memory().budget().limit() / 4;
+    }
+
     @Override
     public void beginScan(JournalAttachment journal) {
-        long bytes = delivery.on(loops.get(0)).memory().budget().limit() / 2;
-        scan = new InboxScan(node, journal, new MemoryQuota(bytes));
+        scan = new InboxScan(node, journal, new MemoryQuota(allowance()));
     }
 
     @Override
@@ -89,6 +93,7 @@ public final class PersistentInboxes implements PersistentPart {
                 .forEach(session -> sessions.put(numbers.sessionOf(session.clientId(), session.epoch()), session));
         sessions.remove(SessionNumbers.NOT_KEPT);
         List<Runnable> restores = new ArrayList<>();
+        Journal inflight = new BoundedReads(journal, allowance());
         for (InboxScan.Recovered found : scan.finish()) {
             Session session = sessions.get(found.owner().session());
             if (found.owner().inbox() != 0) {
@@ -97,7 +102,7 @@ public final class PersistentInboxes implements PersistentPart {
                 found.records().clear();
             } else {
                 CompletableFuture<Void> loaded = new CompletableFuture<>();
-                found.loader().finish(found.records()::get, journal, () -> loaded.complete(null));
+                found.loader().finish(found.records()::get, inflight, () -> loaded.complete(null));
                 env.join(loaded);
                 restores.add(() -> session.loop().execute(() -> restore(session, found)));
             }
@@ -170,7 +175,7 @@ public final class PersistentInboxes implements PersistentPart {
                 Futures.forAll(
                         loops,
                         (loop, done) -> loop.execute(() -> journalOf(loop).whenAllKept(done))),
-                node::hasRoom);
+                () -> node.current() == null || node.current().hasRoom());
         JournalAttachment leaving = node.current();
         node.stop();
         loops.forEach(loop -> loop.execute(journalOf(loop)::abandon));

@@ -6,7 +6,7 @@ import org.rmqtt.wire.KeptProto;
 
 /** One kind of what a node keeps over its restart, see {@link JournalBinding}. Called on the thread that brings the journal. */
 public interface PersistentPart {
-    /** The records of a journal are about to be read. */
+    /** The records of a journal are about to be read; those that were given before are forgotten. */
     default void beginScan(JournalAttachment journal) {}
 
     /** A record of an earlier process, the oldest first; false if it is of another kind. */

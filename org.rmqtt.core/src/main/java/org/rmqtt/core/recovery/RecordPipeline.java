@@ -16,8 +16,12 @@ import org.rmqtt.wire.KeptProto;
 final class RecordPipeline implements AutoCloseable {
     private static final int RECORDS = 1000;
 
-    /** What is read ahead, in groups of records. */
+    private static final int GROUP_BYTES = 256 * 1024;
+
+    /** What is read ahead, in groups of records and in bytes. One group is always allowed, however large its last record is. */
     private static final int MOST_AHEAD = 8;
+
+    static final int MAX_BYTES_AHEAD = MOST_AHEAD * GROUP_BYTES;
 
     /** Takes a record. */
     @FunctionalInterface
@@ -28,12 +32,16 @@ final class RecordPipeline implements AutoCloseable {
 
     private record Numbered(long number, KeptProto record) {}
 
+    private record Group(CompletableFuture<Void> taken, long bytes) {}
+
     private final Taker taker;
     private final Environment env;
     private final ExecutorService thread;
-    private final Queue<CompletableFuture<Void>> ahead = new ArrayDeque<>();
+    private final Queue<Group> ahead = new ArrayDeque<>();
     private CompletableFuture<Void> done = CompletableFuture.completedFuture(null);
-    private List<Numbered> next = new ArrayList<>(RECORDS);
+    private List<Numbered> next = new ArrayList<>();
+    private long nextBytes;
+    private long aheadBytes;
 
     RecordPipeline(Environment env, Taker taker) {
         this.env = env;
@@ -41,22 +49,27 @@ final class RecordPipeline implements AutoCloseable {
         this.taker = taker;
     }
 
-    void add(long number, KeptProto record) {
+    void add(long number, KeptProto record, int bytes) {
         next.add(new Numbered(number, record));
-        if (next.size() == RECORDS) {
+        nextBytes += bytes;
+        if (next.size() == RECORDS || nextBytes >= GROUP_BYTES) {
             handOver();
         }
     }
 
     private void handOver() {
         List<Numbered> group = next;
-        next = new ArrayList<>(RECORDS);
-        if (ahead.size() == MOST_AHEAD) {
-            env.await(ahead.remove(), Long.MAX_VALUE);
+        next = new ArrayList<>();
+        while (ahead.size() == MOST_AHEAD || !ahead.isEmpty() && aheadBytes + nextBytes > MAX_BYTES_AHEAD) {
+            Group oldest = ahead.remove();
+            env.await(oldest.taken(), Long.MAX_VALUE);
+            aheadBytes -= oldest.bytes();
         }
         // after a failure nothing more is taken
         done = done.thenRunAsync(() -> group.forEach(each -> taker.take(each.number(), each.record())), thread);
-        ahead.add(done);
+        ahead.add(new Group(done, nextBytes));
+        aheadBytes += nextBytes;
+        nextBytes = 0;
     }
 
     /** Returns when all records are taken; throws what the taker has thrown. */

@@ -1,15 +1,18 @@
 package org.rmqtt.core.recovery;
 
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.delivery.MessageNumbers;
@@ -32,15 +35,23 @@ final class RecoveredClients {
     /** The newest record of each client. */
     private final Map<String, Client> clients = new LinkedHashMap<>();
 
-    /** The subscriptions of each session by their texts. */
-    private final Map<Long, Map<String, Subscribed>> subscriptions = new HashMap<>();
+    /** The subscriptions of each session in the order of their records; of two with one filter, the later one counts. */
+    private final Map<Long, List<Subscribed>> subscriptions = new HashMap<>();
 
     private final Map<String, List<Owed>> wills = new HashMap<>();
     private final Map<Will, Long> willNumbers = new IdentityHashMap<>();
     private final Map<Will, Long> messageNumbers = new IdentityHashMap<>();
 
-    /** Every record that was given and is of no use yet. */
-    private final Set<Long> unused = new LinkedHashSet<>();
+    /** The numbers of all records that were given, ascending. */
+    private long[] numbers = new long[1];
+
+    private int count;
+
+    /** The indexes in {@link #numbers} of the records that go on. */
+    private final BitSet used = new BitSet();
+
+    /** The records of the subscriptions of the client that was {@linkplain #use used} last, by filter. */
+    private Map<String, Long> lastSubscriptions = Map.of();
 
     private long aliveMillis;
 
@@ -48,13 +59,13 @@ final class RecoveredClients {
     record Client(long number, long session, KeptClientProto proto) {}
 
     /** One subscription: the number of its newest record and what that says. */
-    private record Subscribed(long number, FilterProto filter) {}
+    private record Subscribed(long number, String text, int options, int subscriptionId) {}
 
     /** A will that waits for its time. */
     private record Owed(long number, String clientId, Will will, long dueMillis, boolean pending) {}
 
     boolean isEmpty() {
-        return unused.isEmpty();
+        return used.cardinality() == count;
     }
 
     /** Takes a record, the oldest first; false if it is of another kind. */
@@ -68,7 +79,11 @@ final class RecoveredClients {
                 return false;
             }
         }
-        unused.add(number);
+        assert count == 0 || number > numbers[count - 1] : "records come in the order of their numbers";
+        if (count == numbers.length) {
+            numbers = Arrays.copyOf(numbers, count + count / 2 + 1);
+        }
+        numbers[count++] = number;
         return true;
     }
 
@@ -78,9 +93,10 @@ final class RecoveredClients {
     }
 
     private void subscription(long number, KeptSubscriptionProto proto) {
+        FilterProto filter = proto.getFilter();
         subscriptions
-                .computeIfAbsent(proto.getSession(), session -> new LinkedHashMap<>())
-                .put(proto.getFilter().getText(), new Subscribed(number, proto.getFilter()));
+                .computeIfAbsent(proto.getSession(), session -> new ArrayList<>(1))
+                .add(new Subscribed(number, filter.getText(), filter.getOptions(), filter.getSubscriptionId()));
     }
 
     private void will(long number, KeptWillProto proto) {
@@ -104,7 +120,8 @@ final class RecoveredClients {
      */
     void fill(BrokerState state, NodeRef self, Predicate<String> isHere, long now) {
         List<Owed> due = new ArrayList<>();
-        List<Command.Import> sessions = new ArrayList<>();
+        // built one at a time, because all commands together are as large as the state
+        List<Supplier<Command.Import>> sessions = new ArrayList<>();
         for (Client client : List.copyOf(clients.values())) {
             String id = client.proto().getClientId();
             boolean goesOn = !isHere.test(id) && client.proto().getExpirySeconds() > 0 && now < endOf(client.proto());
@@ -117,7 +134,8 @@ final class RecoveredClients {
                 }
             }
             if (goesOn) {
-                sessions.add(session(client, self, waits, now));
+                Owed pending = waits;
+                sessions.add(() -> session(client, self, pending, now));
             } else {
                 clients.remove(id);
             }
@@ -125,7 +143,7 @@ final class RecoveredClients {
         wills.values().forEach(due::addAll);
         due.sort(Comparator.comparingLong(Owed::dueMillis).thenComparingLong(Owed::number));
         due.forEach(will -> owe(state, self, will, now));
-        sessions.forEach(session -> state.apply(state.appliedIndex() + 1, session));
+        sessions.forEach(session -> state.apply(state.appliedIndex() + 1, session.get()));
     }
 
     /** Since when a client has been without a connection. */
@@ -157,11 +175,10 @@ final class RecoveredClients {
     private Command.Import session(Client client, NodeRef self, Owed waits, long now) {
         KeptClientProto proto = client.proto();
         List<Command.Filter> filters = new ArrayList<>();
-        for (Subscribed each :
-                subscriptions.getOrDefault(client.session(), Map.of()).values()) {
-            WireMessages.filter(each.filter())
-                    .ifPresent((TopicFilter filter) ->
-                            filters.add(new Command.Filter(filter, WireMessages.options(each.filter()))));
+        for (Subscribed each : subscriptions.getOrDefault(client.session(), List.of())) {
+            WireMessages.filter(each.text(), each.options())
+                    .ifPresent((TopicFilter filter) -> filters.add(
+                            new Command.Filter(filter, WireMessages.options(each.options(), each.subscriptionId()))));
         }
         return new Command.Import(
                 self,
@@ -208,22 +225,33 @@ final class RecoveredClients {
     Client use(String clientId) {
         Client client = clients.get(clientId);
         if (client != null) {
-            unused.remove(client.number());
+            markUsed(client.number());
+            lastSubscriptions = new HashMap<>();
+            for (Subscribed each : subscriptions.getOrDefault(client.session(), List.of())) {
+                lastSubscriptions.put(each.text(), each.number());
+            }
         }
         return client;
     }
 
-    /** The record of a subscription, which counts from now on. */
-    long useSubscription(Client client, String text) {
-        long number = subscriptions.get(client.session()).get(text).number();
-        unused.remove(number);
+    /** The record of a subscription of the client that was used last, which counts from now on. */
+    long useSubscription(String text) {
+        long number = lastSubscriptions.get(text);
+        markUsed(number);
         return number;
+    }
+
+    private void markUsed(long number) {
+        int index = Arrays.binarySearch(numbers, 0, count, number);
+        if (index >= 0) {
+            used.set(index);
+        }
     }
 
     /** The record of a will, which counts from now on; 0 if it has none. */
     long useWill(Will will) {
         Long number = willNumbers.get(will);
-        unused.remove(number == null ? 0 : number);
+        markUsed(number == null ? 0 : number);
         return number == null ? 0 : number;
     }
 
@@ -233,7 +261,7 @@ final class RecoveredClients {
     }
 
     /** The records that count no more. */
-    Iterable<Long> unused() {
-        return unused;
+    LongStream unused() {
+        return IntStream.range(0, count).filter(index -> !used.get(index)).mapToLong(index -> numbers[index]);
     }
 }

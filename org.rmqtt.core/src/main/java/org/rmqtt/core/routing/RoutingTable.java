@@ -8,6 +8,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
@@ -43,6 +45,10 @@ public final class RoutingTable implements StateObserver {
     private volatile long version;
     private volatile long index;
     private volatile long lastGain;
+    /** The heap of the state and of this table, without the tree. The applier's. */
+    private long entryBytes;
+
+    private volatile long weight;
     private long applying;
     private boolean moving;
 
@@ -63,6 +69,7 @@ public final class RoutingTable implements StateObserver {
     /** Takes in a whole state; before anybody reads this table. */
     public void fill(BrokerState state) {
         for (ClientRecord client : state.clients()) {
+            client.exchangeWeight(0);
             changed(client);
             for (Subscription subscription : client.subscriptions()) {
                 subscription.setRoute(null);
@@ -71,6 +78,21 @@ public final class RoutingTable implements StateObserver {
         }
         index = state.appliedIndex();
         lastGain = index;
+        publishWeight();
+    }
+
+    private void publishWeight() {
+        weight = entryBytes + (long) tree.paths() * StateWeight.FILTER_LEVEL;
+    }
+
+    /** The heap that the state and this table are charged, as of the last command; any thread. */
+    public long weight() {
+        return weight;
+    }
+
+    /** Whether a client has a session on any node; any thread. */
+    public boolean hasClient(String clientId) {
+        return homes.containsKey(clientId);
     }
 
     /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */
@@ -133,6 +155,7 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void end(long newIndex) {
         index = newIndex;
+        publishWeight();
         if (moving) {
             moving = false;
             stamp.incrementAndGet();
@@ -193,11 +216,15 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void changed(ClientRecord client) {
         homes.put(client.clientId(), nodeOf(client));
+        int bytes = StateWeight.client(
+                client.clientId(), client.expirySeconds() > 0, client.will() == null ? 0 : Weight.of(client.will()));
+        entryBytes += bytes - client.exchangeWeight(bytes);
     }
 
     @Override
     public void removed(ClientRecord client, Removal why) {
         homes.remove(client.clientId());
+        entryBytes -= client.exchangeWeight(0);
     }
 
     /**
@@ -235,6 +262,7 @@ public final class RoutingTable implements StateObserver {
 
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
+        entryBytes += StateWeight.subscription(subscription.text());
         String filter = subscription.matched();
         FilterRoutes known = subscription.isShared()
                 ? enterShared(client, subscription, filter)
@@ -265,6 +293,7 @@ public final class RoutingTable implements StateObserver {
         FilterRoutes known = tree.get(filter);
         if (known == null) {
             ManyRoutes routes = new ManyRoutes(filter);
+            entryBytes += StateWeight.SUBSCRIBER_LISTS;
             connect(routes, client, subscription);
             tree.put(filter, routes);
         }
@@ -293,6 +322,7 @@ public final class RoutingTable implements StateObserver {
             return many;
         }
         ManyRoutes many = new ManyRoutes(filter);
+        entryBytes += StateWeight.SUBSCRIBER_LISTS;
         if (known instanceof LocalSubscription local) {
             many.addLocal(local, loops);
         } else {
@@ -323,6 +353,7 @@ public final class RoutingTable implements StateObserver {
         }
         if (!(routes instanceof ManyRoutes many) || many.isEmpty()) {
             tree.remove(filter);
+            entryBytes -= routes instanceof ManyRoutes ? StateWeight.SUBSCRIBER_LISTS : 0;
             filters.decrement();
             version++;
         }
@@ -331,6 +362,7 @@ public final class RoutingTable implements StateObserver {
         }
         count(client, subscription, -1);
         subscription.setRoute(null);
+        entryBytes -= StateWeight.subscription(subscription.text());
     }
 
     @Override

@@ -60,6 +60,10 @@ public final class Session implements LocalClient {
 
     private ClientInfo client;
     private ClientInfo localClient;
+
+    /** Guarded by the entry of this session in the {@link SessionRegistry}. */
+    int identityBytes;
+
     private final int createdSeconds;
     private int connectedSeconds;
     private int disconnectedSeconds;

@@ -4,13 +4,16 @@ import java.util.Collection;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.core.memory.StateWeight;
 
 /** The sessions of this node by client id. Any thread. */
 public final class SessionRegistry {
     private final ConcurrentMap<String, Session> sessions = new ConcurrentHashMap<>();
     private final ConcurrentMap<Tenant, TenantUsage> tenants = new ConcurrentHashMap<>();
+    private final LongAdder identityBytes = new LongAdder();
     private volatile boolean storesQos0 = true;
 
     /** The session of a client, or null. */
@@ -41,6 +44,9 @@ public final class SessionRegistry {
                 return old;
             }
             out[0] = old;
+            if (old != null) {
+                identityBytes.add(-old.identityBytes);
+            }
             return old == null ? counted(fresh, 1) : fresh;
         });
         return out[0];
@@ -54,8 +60,25 @@ public final class SessionRegistry {
     /** Takes a session out, if it is the one there. */
     public void remove(Session session) {
         if (sessions.remove(session.clientId(), session)) {
+            identityBytes.add(-session.identityBytes);
             counted(session, -1);
         }
+    }
+
+    /** Charges a session for the names of its client, for as long as it is in this registry. */
+    public void weighIdentity(Session session, int bytes) {
+        sessions.computeIfPresent(session.clientId(), (id, present) -> {
+            if (present == session) {
+                identityBytes.add(bytes - session.identityBytes);
+                session.identityBytes = bytes;
+            }
+            return present;
+        });
+    }
+
+    /** The heap that all sessions are charged. */
+    public long weight() {
+        return (long) size() * StateWeight.SESSION + identityBytes.sum();
     }
 
     private Session counted(Session session, int change) {

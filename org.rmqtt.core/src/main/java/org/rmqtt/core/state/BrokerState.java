@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply.Reason;
 
@@ -106,6 +107,13 @@ public final class BrokerState {
     /** The same for a release that knows levels up to this one. */
     static BrokerState read(InputStream in, StateObserver observer, int highest) throws IOException {
         return new BrokerState(StateReader.read(in, observer, highest), highest);
+    }
+
+    /** The same, and measures the snapshot. */
+    public static BrokerState read(InputStream in, StateObserver observer, StoreSize size) throws IOException {
+        try (StoreSize.Scan scan = size.scan("snapshot")) {
+            return new BrokerState(StateReader.read(in, observer, LEVEL, scan), LEVEL);
+        }
     }
 
     /** Reports changes to another read model from now on. */

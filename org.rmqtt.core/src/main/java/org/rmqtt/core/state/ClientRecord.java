@@ -33,6 +33,8 @@ public final class ClientRecord {
     /** The last image that has it, or needs it no more. */
     int cut;
 
+    private int weight;
+
     ClientRecord(String clientId) {
         this.clientId = clientId;
     }
@@ -106,6 +108,13 @@ public final class ClientRecord {
     /** Which identity holds the session. */
     public Ownership ownership() {
         return ownership;
+    }
+
+    /** Notes the heap that the read model has charged for this record, and returns the previous value; no part of the state. */
+    public int exchangeWeight(int newWeight) {
+        int previous = weight;
+        weight = newWeight;
+        return previous;
     }
 
     /** The record as it is now, without its subscriptions. */

@@ -7,6 +7,8 @@ import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.cluster.NewerReleaseException;
+import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.CommandReply.Grant;
 import org.rmqtt.core.wire.WireMessages;
@@ -32,14 +34,39 @@ final class StateReader {
     }
 
     static StateData read(InputStream in, StateObserver observer, int highest) throws IOException {
+        return read(in, observer, highest, new StoreSize().scan("snapshot"));
+    }
+
+    static StateData read(InputStream in, StateObserver observer, int highest, StoreSize.Scan size) throws IOException {
         StateReader reader = new StateReader(observer, highest);
         for (SnapshotEntryProto entry = next(in); ; entry = next(in)) {
             if (entry.hasEnd()) {
                 reader.check(entry.getEnd());
                 return reader.data;
             }
-            reader.take(entry);
+            if (measure(entry, size)) {
+                reader.take(entry);
+            } else {
+                reader.data.clients.clear();
+            }
         }
+    }
+
+    /** False if the heap is exhausted. */
+    private static boolean measure(SnapshotEntryProto entry, StoreSize.Scan size) {
+        long bytes = 0;
+        if (entry.hasClient()) {
+            ClientRecordProto client = entry.getClient();
+            bytes = StateWeight.SESSION
+                    + StateWeight.client(
+                            client.getClientId(),
+                            client.getExpirySeconds() > 0,
+                            client.getWill().getSerializedSize());
+            for (int i = 0; i < client.getSubscriptionsCount(); i++) {
+                bytes += StateWeight.newSubscription(client.getSubscriptions(i).getText());
+            }
+        }
+        return size.add(bytes, entry.getObligation().getWill().getSerializedSize());
     }
 
     private static SnapshotEntryProto next(InputStream in) throws IOException {

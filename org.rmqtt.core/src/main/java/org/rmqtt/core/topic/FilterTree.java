@@ -186,7 +186,7 @@ public final class FilterTree<V> {
     }
 
     /** How many paths there are. Writer only. */
-    int paths() {
+    public int paths() {
         return paths;
     }
 

@@ -69,6 +69,7 @@ final class TestClient {
     private final List<String> redelivered = new ArrayList<>();
     private final List<Integer> released = new ArrayList<>();
 
+    private SubAck lastSubAck;
     private int lastId;
     private boolean isDeaf;
     private boolean isClean;
@@ -160,6 +161,14 @@ final class TestClient {
         return current.subscribed;
     }
 
+    /** Subscribes with QoS 1, and returns the reason code. */
+    ReasonCode trySubscribe(String filter) {
+        subscribe(filter, QoS.AT_LEAST_ONCE).join();
+        synchronized (this) {
+            return lastSubAck.reasons().get(0);
+        }
+    }
+
     synchronized void ping() {
         line.give(PingReq.INSTANCE);
     }
@@ -237,7 +246,8 @@ final class TestClient {
             } else {
                 from.connected.completeExceptionally(new IllegalStateException(connAck.toString()));
             }
-        } else if (packet instanceof SubAck) {
+        } else if (packet instanceof SubAck ack) {
+            lastSubAck = ack;
             from.subscribed.complete(null);
         } else if (packet instanceof PubAck ack) {
             Sent sent = underWay.remove(ack.packetId());

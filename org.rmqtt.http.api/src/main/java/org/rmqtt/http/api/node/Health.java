@@ -2,10 +2,15 @@ package org.rmqtt.http.api.node;
 
 import com.google.gson.JsonObject;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.lang.management.MemoryType;
+import java.lang.management.MemoryUsage;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
@@ -127,9 +132,22 @@ public final class Health {
     private static List<String> memory() {
         Runtime machine = Runtime.getRuntime();
         double free = 1 - (double) (machine.totalMemory() - machine.freeMemory()) / machine.maxMemory();
+        if (free < LITTLE_HEAP) {
+            // a healthy heap is full of garbage before each collection
+            free = Math.max(free, 1 - (double) usedAfterCollection() / machine.maxMemory());
+        }
         return free < LITTLE_HEAP
                 ? List.of("memory: only " + Math.round(free * 100) + "% of the heap is free")
                 : List.of();
+    }
+
+    private static long usedAfterCollection() {
+        return ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.getType() == MemoryType.HEAP)
+                .map(MemoryPoolMXBean::getCollectionUsage)
+                .filter(Objects::nonNull)
+                .mapToLong(MemoryUsage::getUsed)
+                .sum();
     }
 
     private List<String> disk() {

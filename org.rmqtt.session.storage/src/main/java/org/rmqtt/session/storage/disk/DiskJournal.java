@@ -143,6 +143,12 @@ public final class DiskJournal implements Journal, Closeable {
     }
 
     @Override
+    public long indexBytes() {
+        SegmentStore opened = store;
+        return opened == null ? 0 : opened.segments().indexBytes();
+    }
+
+    @Override
     public long append(JournalRecord record) {
         long number = groups.intake().append(record);
         wake(false);

@@ -102,6 +102,10 @@ final class Segment {
         return places.end(places.block((int) (number - header.first())), length);
     }
 
+    long indexBytes() {
+        return places.heapBytes();
+    }
+
     RoaringBitmap live() {
         return live;
     }

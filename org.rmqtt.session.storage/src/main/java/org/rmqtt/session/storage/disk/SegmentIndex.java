@@ -58,6 +58,10 @@ final class SegmentIndex {
         return high;
     }
 
+    long heapBytes() {
+        return (long) numbers.length * (3 * Integer.BYTES + Long.BYTES);
+    }
+
     /** Where a block begins. */
     long position(int block) {
         return positions[block];

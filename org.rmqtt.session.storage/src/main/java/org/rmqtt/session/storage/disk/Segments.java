@@ -174,6 +174,10 @@ final class Segments {
         return segments.stream().mapToLong(segment -> segment.length).sum();
     }
 
+    synchronized long indexBytes() {
+        return segments.stream().mapToLong(Segment::indexBytes).sum();
+    }
+
     /** How many records are live. */
     synchronized long records() {
         return segments.stream()

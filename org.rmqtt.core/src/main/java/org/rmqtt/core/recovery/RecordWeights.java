@@ -1,0 +1,37 @@
+package org.rmqtt.core.recovery;
+
+import org.rmqtt.core.memory.StateWeight;
+import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.wire.KeptProto;
+
+/** Estimates the heap that a journal record needs once it is recovered. */
+final class RecordWeights {
+
+    /** The index entry of a retained message, or the timer of a delayed one. */
+    private static final int MESSAGE_ENTRY = 400;
+
+    private RecordWeights() {}
+
+    /** Adds a record to the size of its journal; false if the heap is exhausted. */
+    static boolean add(KeptProto record, StoreSize.Scan size) {
+        long state = StateWeight.JOURNAL_RECORD;
+        long pinned = 0;
+        switch (record.getKindCase()) {
+            case CLIENT -> {
+                pinned = record.getClient().getWill().getSerializedSize();
+                state += StateWeight.SESSION
+                        + StateWeight.client(record.getClient().getClientId(), true, (int) pinned);
+            }
+            case SUBSCRIPTION ->
+                state += StateWeight.newSubscription(
+                        record.getSubscription().getFilter().getText());
+            case MESSAGE -> state += StateWeight.SHARED_PAYLOAD;
+            case WILL, DELAYED -> pinned = MESSAGE_ENTRY + record.getSerializedSize();
+            case RETAINED -> pinned = MESSAGE_ENTRY;
+            default -> {
+                // only its index entry stays in memory
+            }
+        }
+        return size.add(state, pinned);
+    }
+}
