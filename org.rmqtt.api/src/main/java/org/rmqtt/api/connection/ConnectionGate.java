@@ -11,4 +11,14 @@ public interface ConnectionGate {
      * @return the handler that gets everything that happens on the connection from now on
      */
     ConnectionHandler open(Connection connection);
+
+    /**
+     * Whether the node is overloaded, so that a listener should wait a moment before it accepts its next connection. Does not block; any
+     * thread.
+     *
+     * @param handshakes how many connections of the listener have not received CONNACK yet
+     */
+    default boolean isBusy(int handshakes) {
+        return false;
+    }
 }

@@ -19,14 +19,18 @@ import org.rmqtt.api.access.AccessControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.SessionLoops;
+import org.rmqtt.core.client.BusyCheck;
 import org.rmqtt.core.cluster.ReplicatedSettings;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.core.loop.ProcessLoad;
+import org.rmqtt.core.loop.StartupHeapGuard;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -52,16 +56,7 @@ public final class BrokerComponent {
             withoutEffect = {
                 @MoreKeys.NoEffect(
                         names = {"cookie"},
-                        why = "RMQTT does not use it either"),
-                @MoreKeys.NoEffect(
-                        names = {
-                            "busy.check_enable",
-                            "busy.update_interval",
-                            "busy.loadavg",
-                            "busy.cpuloadavg",
-                            "busy.handshaking"
-                        },
-                        why = "overload is handled by listener limits, bounded queues and backpressure")
+                        why = "RMQTT does not use it either")
             })
     @interface Config {
         /** The node id. */
@@ -97,10 +92,48 @@ public final class BrokerComponent {
                 words = {"auto", "epoll", "io_uring", "nio"},
                 change = "start")
         String io() default "auto";
+
+        /** Whether overload slows new connections. */
+        @AttributeDefinition(
+                name = "Slow down connections when busy",
+                description = "Whether a busy node slows down new connections, so that connected clients keep their"
+                        + " CPU time. While a listener has 32 handshakes in progress, it then waits 10 ms after each"
+                        + " accept. No client is refused.")
+        @Takes
+        boolean busy_check__enable() default true;
+
+        /** How often the load is sampled. */
+        @AttributeDefinition(name = "Busy sampling interval", description = "How often the load is sampled.")
+        @Takes(value = Takes.Form.DURATION, from = "100ms", to = "1h")
+        String busy_update__interval() default "2s";
+
+        /** The load average of a busy machine. */
+        @AttributeDefinition(
+                name = "Busy load average",
+                description = "The node is busy while the machine's 1-minute load average is above this. Linux only.")
+        @Takes(from = "0", to = "100000")
+        double busy_loadavg() default 80;
+
+        /** The CPU usage of a busy process. */
+        @AttributeDefinition(
+                name = "Busy CPU usage",
+                description = "The node is busy while its process uses more than this percentage of its processors.")
+        @Takes(from = "0", to = "100")
+        double busy_cpuloadavg() default 90;
+
+        /** The handshakes of a busy listener. */
+        @AttributeDefinition(
+                name = "Busy handshakes",
+                description = "A listener with this many handshakes in progress slows down, whatever the load. 0 means"
+                        + " no threshold.")
+        @Takes(from = "0")
+        int busy_handshaking() default 0;
     }
 
     private final NettyLoops loops;
     private final Broker broker;
+    private final BusyCheck busy;
+    private final List<Object> startKeys;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     /** Starts the loops and the broker, then offers the services. */
@@ -109,6 +142,10 @@ public final class BrokerComponent {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
         loops = new NettyLoops(config.loops(), config.io());
         broker = new Broker(SystemEnvironment.INSTANCE, config.id(), loops);
+        StartupHeapGuard.start(broker::isStarting, broker.journal().storeSize());
+        startKeys = startKeys(config);
+        busy = new BusyCheck(broker.env(), thresholds(config), ProcessLoad::cpuNanos, ProcessLoad::loadAverage);
+        broker.gate().setBusyCheck(busy);
         loops.gather(loop -> {
             Counters.Page counters = broker.counters().page(loop);
             return counters.get(Counter.PUBLISHED_CUSTOM) + counters.get(Counter.ACKED_CUSTOM);
@@ -135,10 +172,31 @@ public final class BrokerComponent {
         registrations.add(context.registerService(type, service, new Hashtable<>()));
     }
 
-    /** Keeps the broker running when the configuration changes; all its keys are read at start only. */
+    private static List<Object> startKeys(Config config) {
+        return List.of(config.id(), config.loops(), config.io());
+    }
+
+    private static BusyCheck.Thresholds thresholds(Config config) {
+        return new BusyCheck.Thresholds(
+                config.busy_check__enable(),
+                ConfigValues.parseDuration(config.busy_update__interval()),
+                config.busy_loadavg(),
+                config.busy_cpuloadavg(),
+                config.busy_handshaking());
+    }
+
+    /** Applies the keys of {@code node.busy}; the others are read at start only. */
     @Modified
-    void modified() {
-        LOG.warn("Changes to org.rmqtt.node take effect after the node is restarted");
+    void modified(Map<String, Object> properties) {
+        try {
+            Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
+            busy.configure(thresholds(config));
+            if (!startKeys(config).equals(startKeys)) {
+                LOG.warn("Changes to org.rmqtt.node take effect after the node is restarted");
+            }
+        } catch (IllegalArgumentException e) {
+            LOG.error("Invalid node settings; the previous ones remain in effect: {}", e.getMessage());
+        }
     }
 
     @Deactivate

@@ -1,6 +1,7 @@
 package org.rmqtt.core.client;
 
 import java.util.List;
+import java.util.function.IntPredicate;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ConnectionHandler;
@@ -14,6 +15,7 @@ public final class LoopContexts implements ConnectionGate {
     private final ConnectLimits limits;
     private final NodeAccess access;
     private final AdmissionWatch admissions = new AdmissionWatch();
+    private volatile IntPredicate busy = handshakes -> false;
 
     /** The connections in the order of their loops. */
     public LoopContexts(List<LoopConnections> connections, ConnectLimits limits, NodeAccess access) {
@@ -26,6 +28,16 @@ public final class LoopContexts implements ConnectionGate {
     @Override
     public ConnectionHandler open(Connection connection) {
         return new ClientConnection(connection, this);
+    }
+
+    /** Sets who decides {@link #isBusy}. */
+    public void setBusyCheck(BusyCheck check) {
+        busy = check::isBusy;
+    }
+
+    @Override
+    public boolean isBusy(int handshakes) {
+        return busy.test(handshakes);
     }
 
     LoopContext of(SessionLoop loop) {

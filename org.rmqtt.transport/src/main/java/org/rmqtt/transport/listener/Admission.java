@@ -59,6 +59,10 @@ final class Admission {
         return children;
     }
 
+    int handshaking() {
+        return handshaking.get();
+    }
+
     int connections() {
         return connections.get();
     }

@@ -2,8 +2,10 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.packet.Connect;
@@ -49,6 +51,28 @@ class LimitsTest {
             try (TestClient third = new TestClient(server.listener.boundAddress())) {
                 third.connect(MqttVersion.V5);
             }
+        }
+    }
+
+    @Test
+    void aBusyNodeSlowsConnectionsAndRefusesNone() throws Exception {
+        List<TestClient> clients = new ArrayList<>();
+        AtomicInteger most = new AtomicInteger();
+        try (Listening server = new Listening()) {
+            server.gate.setBusy(handshakes -> most.accumulateAndGet(handshakes, Math::max) > 0);
+            long start = System.nanoTime();
+            for (int i = 0; i < 6; i++) {
+                clients.add(new TestClient(server.listener.boundAddress()));
+                server.gate.take();
+            }
+            // only a lower bound, which a slow machine cannot violate
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(40));
+            for (TestClient client : clients) {
+                client.connect(MqttVersion.V5);
+                client.close();
+            }
+            assertThat(most.get()).isGreaterThanOrEqualTo(5);
+            assertThat(server.listener.refused()).isZero();
         }
     }
 

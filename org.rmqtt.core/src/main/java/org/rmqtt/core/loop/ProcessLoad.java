@@ -1,0 +1,34 @@
+package org.rmqtt.core.loop;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** Reads the load of this process and of its machine. */
+public final class ProcessLoad {
+
+    private ProcessLoad() {}
+
+    /** The CPU time of this process, divided by the number of processors that it may use. */
+    public static long cpuNanos() {
+        return ProcessHandle.current()
+                        .info()
+                        .totalCpuDuration()
+                        .orElse(Duration.ZERO)
+                        .toNanos()
+                / Runtime.getRuntime().availableProcessors();
+    }
+
+    /** The load average of the last minute; 0 on systems other than Linux. */
+    public static double loadAverage() {
+        try {
+            String line = Files.readString(Path.of("/proc/loadavg"), US_ASCII);
+            return Double.parseDouble(line.substring(0, Math.max(0, line.indexOf(' '))));
+        } catch (IOException | NumberFormatException e) {
+            return 0;
+        }
+    }
+}
