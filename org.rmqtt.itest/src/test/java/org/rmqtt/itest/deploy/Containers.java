@@ -166,7 +166,7 @@ public final class Containers implements AutoCloseable {
                 "RMQTT_MACHINE",
                 "small",
                 "RMQTT_JAVA_OPTS",
-                Jvm.scriptOptions()));
+                (Jvm.scriptOptions() + " " + environment.getOrDefault("RMQTT_JAVA_OPTS", "")).strip()));
         all.putIfAbsent(DOWN_TIMEOUT, "15s");
         return run(
                 host, name, all, command.stream().map(word -> map(name, word)).toList());

@@ -3,6 +3,7 @@ package org.rmqtt.itest.rehearsal;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
@@ -12,12 +13,24 @@ final class Ballast {
     static final String PREFIX = "ballast";
 
     private static final String PADDING = "x".repeat(64 << 10);
-    private static final int MESSAGES = 10 * 256 * 16;
+    private static final int WINDOW = 16;
     private static final int SESSIONS = Production.MAX_SESSIONS - 100;
     /** All subscriptions fit into one response of the API. */
     private static final int FILTERS = 5;
 
-    private Ballast() {}
+    private final int messages;
+
+    Ballast(int heapMegabytes) {
+        messages = 10 * heapMegabytes * ((1 << 20) / PADDING.length());
+    }
+
+    /** Before the nodes start: the backlog must outlast the run. */
+    void configure(Production production) {
+        production.general.putAll(Map.of(
+                "listener.tls.external.message_expiry_interval", "'0'",
+                "listener.tls.external.session_expiry_interval", "'7d'",
+                "listener.tls.external.max_mqueue_len", Integer.toString(2 * messages)));
+    }
 
     private static Peer resume(Site site, int session) throws IOException {
         return site.nodes
@@ -25,7 +38,7 @@ final class Ballast {
                 .login(Peer.of(4, PREFIX + session).resume(), "globex");
     }
 
-    static void load(Site site) throws IOException {
+    void load(Site site) throws IOException {
         for (int session = 0; session < SESSIONS; session++) {
             String prefix = PREFIX + "/" + session + "/";
             try (Peer client = resume(site, session)) {
@@ -39,19 +52,22 @@ final class Ballast {
             }
         }
         try (Peer publisher = resume(site, 1)) {
-            for (int i = 0; i < MESSAGES; i++) {
-                publisher.publish(PREFIX + "/0/0", 1, i + PADDING);
+            for (int i = 0; i < messages; i++) {
+                publisher.sendPublish(2, PREFIX + "/0/0", i % WINDOW + 1, Props.none(), i + PADDING);
+                for (int id = 1; i % WINDOW == WINDOW - 1 && id <= WINDOW; id++) {
+                    publisher.awaitAck(4, id);
+                }
             }
         }
     }
 
-    static void verify(Site site) throws Exception {
+    void verify(Site site) throws Exception {
         assertThat(site.nodes.get(0).rows("/subscriptions?_limit=10000").stream()
                         .filter(row -> row.toString().contains(PREFIX))
                         .count())
                 .isEqualTo((long) SESSIONS * FILTERS);
         try (Peer subscriber = resume(site, 0)) {
-            for (int i = 0; i < MESSAGES; i++) {
+            for (int i = 0; i < messages; i++) {
                 assertThat(subscriber.take().text().equals(i + PADDING))
                         .as("queued message " + i)
                         .isTrue();

@@ -28,7 +28,7 @@ final class Chart {
                         "existingSecret", "credentials",
                         "tls", Map.of("secretName", "certificate", "https", true),
                         "cluster", Map.of("removeAfter", Site.REMOVE_AFTER),
-                        "config", Production.withKeys("", Production.GENERAL),
+                        "config", Production.withKeys("", production.general),
                         "plugins", production.plugins)));
         Files.writeString(
                 directory.resolve("chart.yaml"),

@@ -43,7 +43,7 @@ final class NodeSteps {
         }
     }
 
-    private static void signalAll(Site site, String signal) throws Exception {
+    static void signalAll(Site site, String signal) throws Exception {
         for (Node node : site.nodes) {
             node.signal(signal);
         }

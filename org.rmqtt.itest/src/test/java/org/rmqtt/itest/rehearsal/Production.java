@@ -20,10 +20,6 @@ final class Production {
     static final List<String> TENANTS = List.of("acme", "globex");
     static final int MAX_SESSIONS = 2000;
 
-    /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
-    static final Map<String, String> GENERAL =
-            Map.of("console.password", quote(PASSWORD), "mqtt.max_sessions", Integer.toString(MAX_SESSIONS));
-
     static final Map<String, String> LISTENERS = Map.of(
             "http.laddr", "'0.0.0.0:6060'",
             "http.cert", "'/etc/rmqtt-tls/tls.crt'",
@@ -33,6 +29,10 @@ final class Production {
             "listener.tcp.external.allow_anonymous", "false",
             "listener.tls.external.allow_anonymous", "false",
             "listener.ws.external.allow_anonymous", "false");
+
+    /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
+    final Map<String, String> general = new TreeMap<>(
+            Map.of("console.password", quote(PASSWORD), "mqtt.max_sessions", Integer.toString(MAX_SESSIONS)));
 
     /** The content of each plug-in's file, except the cluster's. */
     final Map<String, String> plugins = new TreeMap<>();

@@ -39,8 +39,14 @@ public final class Rehearse implements Callable<Integer> {
     @Option(names = "--skip", split = ",", description = "Switches steps off.")
     List<Step> skip = List.of();
 
-    @Option(names = "--full", description = "Queues ten times the heap, and fills the sessions nearly to their limit.")
+    @Option(
+            names = "--full",
+            description = "Adds the fill-* steps. If other steps run, it first queues ten times the heap, and creates"
+                    + " 1,900 sessions.")
     boolean isFull;
+
+    @Option(names = "--heap", description = "The heap of each node with --full, in MB.")
+    int heap = 512;
 
     @Option(
             names = "--connect-limit",
@@ -64,6 +70,10 @@ public final class Rehearse implements Callable<Integer> {
 
     @Override
     public Integer call() throws Exception {
+        if (!isFull && play.stream().anyMatch(Step::fills)) {
+            System.err.println("The fill-* steps need --full");
+            return CommandLine.ExitCode.USAGE;
+        }
         int violations = 0;
         for (int i = 0; i < deployments.size(); i++) {
             Deployment deployment = deployments.get(i);
@@ -81,7 +91,7 @@ public final class Rehearse implements Callable<Integer> {
     private List<Step> plan(Deployment deployment, int count) {
         Random random = new Random(31 * seed + deployment.name().hashCode());
         List<Step> deck = Step.ALL.stream()
-                .filter(step -> step.appliesTo().test(deployment) && !skip.contains(step))
+                .filter(step -> step.appliesTo().test(deployment) && !skip.contains(step) && (isFull || !step.fills()))
                 .flatMap(step -> Collections.nCopies(step.weight(), step).stream())
                 .collect(Collectors.toCollection(ArrayList::new));
         List<Step> plan = new ArrayList<>(List.of(Step.named(Step.UPGRADE)));
@@ -96,7 +106,18 @@ public final class Rehearse implements Callable<Integer> {
     /** Ends at the first violation, because the model no longer describes the deployment. */
     private boolean rehearse(Deployment deployment, List<Step> plan) throws Exception {
         Path directory = Files.createTempDirectory("rehearsal");
-        Site site = new Site(deployment, directory, Map.of(Containers.DOWN_TIMEOUT, "5s"));
+        // the young generation has its default share, as in production
+        String javaOptions = isFull ? "-Xmx%dm -Xmn%dm".formatted(heap, heap / 3) : "";
+        Site site =
+                new Site(deployment, directory, Map.of(Containers.DOWN_TIMEOUT, "5s", "RMQTT_JAVA_OPTS", javaOptions));
+        Ballast ballast = new Ballast(heap);
+        boolean hasBallast = isFull && !plan.stream().allMatch(Step::fills);
+        if (hasBallast) {
+            ballast.configure(site.production);
+        }
+        if (plan.stream().anyMatch(Step::fills)) {
+            FillSteps.configure(site.production);
+        }
         Thread onInterrupt = new Thread(() -> closeQuietly(site));
         Runtime.getRuntime().addShutdownHook(onInterrupt);
         int started = 0;
@@ -105,16 +126,16 @@ public final class Rehearse implements Callable<Integer> {
                     plan.get(0).name().equals(Step.UPGRADE)
                             ? Path.of(System.getProperty("rmqtt.previous"))
                             : BrokerProcess.root());
-            if (isFull) {
-                Ballast.load(site);
+            if (hasBallast) {
+                ballast.load(site);
             }
             for (Step step : plan) {
                 System.out.printf("%tT %s %d %s", System.currentTimeMillis(), deployment, ++started, step);
                 long millis = rehearsal.perform(step);
                 System.out.println(millis == 0 ? "" : ": CONNECT took at most " + millis + " ms");
             }
-            if (isFull) {
-                Ballast.verify(site);
+            if (hasBallast) {
+                ballast.verify(site);
             }
         } catch (Exception | AssertionError e) {
             System.out.println("\nViolation: " + e);
@@ -127,7 +148,7 @@ public final class Rehearse implements Callable<Integer> {
                     directory,
                     seed,
                     deployment,
-                    isFull ? " --full" : "",
+                    isFull ? " --full --heap " + heap : "",
                     plan.stream().limit(Math.max(1, started)).map(Step::name).collect(Collectors.joining(",")));
             return false;
         } finally {

@@ -95,7 +95,7 @@ final class Site implements AutoCloseable {
         writeCertificate(node);
         Files.copy(directory.resolve("passwd"), node.path("/var/lib/rmqtt/passwd"));
         if (deployment != Deployment.HELM) {
-            node.edit("rmqtt", Production.GENERAL);
+            node.edit("rmqtt", production.general);
             node.edit("rmqtt", Production.LISTENERS);
             for (Map.Entry<String, String> plugin : production.plugins.entrySet()) {
                 node.write("/opt/rmqtt/config/plugins/" + plugin.getKey() + ".toml", plugin.getValue());

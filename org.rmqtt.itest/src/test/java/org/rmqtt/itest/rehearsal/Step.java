@@ -39,10 +39,22 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("replace-disk", 1, Deployment::isCluster, true, NodeSteps::replaceDisk),
             new Step("grow-and-shrink", 1, Deployment::isCluster, true, NodeSteps::growAndShrink),
             new Step("restore", 1, any -> true, true, NodeSteps::restore),
+            new Step("fill-sessions", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Sessions(0))),
+            new Step(
+                    "fill-subscriptions", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Sessions(1000))),
+            new Step("fill-wills", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Wills())),
+            new Step("fill-retained", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Retained())),
+            new Step("fill-delayed", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Delayed())),
+            new Step("fill-queued", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Queued())),
             new Step(UPGRADE, 0, any -> true, true, NodeSteps::upgrade));
 
     interface Action {
         void run(Stage stage) throws Exception;
+    }
+
+    /** Whether it fills the heap, which it does only with {@code --full}. */
+    boolean fills() {
+        return name.startsWith("fill-");
     }
 
     static Step named(String name) {
