@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.delivery.MessageNumbers;
+import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.wire.KeptProto;
 
 /**
@@ -21,6 +22,11 @@ final class DuplicateFilter {
 
     static final int MAX_WINDOWS = 65_536;
     private static final int MAX_RECENT = 65_536;
+
+    /** The newest numbers are the ones that senders repeat, so some are held even if the node's allowance is used up. */
+    private static final int MIN_RECENT = 16;
+
+    private static final int RECENT_BYTES = 80;
 
     /** For so long after a failover a sender may still repeat a message. */
     private static final long RECENT_MINUTES = 2;
@@ -99,11 +105,15 @@ final class DuplicateFilter {
     void addRecent(long number) {
         if (recent == null) {
             recent = new LinkedHashSet<>();
-            loop.journal().loop().schedule(() -> recent = null, RECENT_MINUTES, TimeUnit.MINUTES);
+            loop.journal().loop().schedule(this::forgetRecent, RECENT_MINUTES, TimeUnit.MINUTES);
         }
-        recent.add(number);
-        if (recent.size() > MAX_RECENT) {
+        if (!recent.add(number)) {
+            return;
+        }
+        boolean fits = budget().addFailoverBytes(RECENT_BYTES);
+        if (recent.size() > (fits ? MAX_RECENT : MIN_RECENT)) {
             recent.remove(recent.iterator().next());
+            budget().addFailoverBytes(-RECENT_BYTES);
             loop.countForgottenWindow();
         }
     }
@@ -158,6 +168,17 @@ final class DuplicateFilter {
     void clear() {
         loop.addExtraWindows(-Math.max(0, sequences.size() - GUARANTEED_WINDOWS));
         sequences.clear();
-        recent = null;
+        forgetRecent();
+    }
+
+    private void forgetRecent() {
+        if (recent != null) {
+            budget().addFailoverBytes((long) -RECENT_BYTES * recent.size());
+            recent = null;
+        }
+    }
+
+    private StateBudget budget() {
+        return loop.delivery().memory().budget().state();
     }
 }

@@ -27,10 +27,14 @@ public final class StateBudget {
     /** The index of persisted messages may always use one part in so many, so that a full node still queues messages. */
     private static final int INDEX_PART = 4;
 
+    /** Duplicate detection after a failover may use one part in so many, beside the limit. */
+    private static final int FAILOVER_PART = 8;
+
     private final MemoryBudget messages;
     private final long onePercent;
     private final LongAdder connections = new LongAdder();
     private final AtomicLong reserved = new AtomicLong();
+    private final AtomicLong failoverBytes = new AtomicLong();
     private volatile int percent = DEFAULT_PERCENT;
     private volatile Usage usage = new Usage() {};
 
@@ -81,6 +85,11 @@ public final class StateBudget {
     /** Adds the weight of a connection; a negative number removes it. */
     public void addConnection(int bytes) {
         connections.add(bytes);
+    }
+
+    /** Counts message numbers that are held after a failover, or forgets them; false if they exceed their allowance. */
+    public boolean addFailoverBytes(long bytes) {
+        return failoverBytes.addAndGet(bytes) <= configured() / FAILOVER_PART;
     }
 
     /** The weight of all connections. */

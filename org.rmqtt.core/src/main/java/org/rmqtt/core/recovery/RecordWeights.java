@@ -26,7 +26,7 @@ final class RecordWeights {
                 state += StateWeight.newSubscription(
                         record.getSubscription().getFilter().getText());
             case MESSAGE -> state += StateWeight.SHARED_PAYLOAD;
-            case WILL, DELAYED -> pinned = MESSAGE_ENTRY + record.getSerializedSize();
+            case WILL, DELAYED -> pinned = (long) MESSAGE_ENTRY + record.getSerializedSize();
             case RETAINED -> pinned = MESSAGE_ENTRY;
             default -> {
                 // only its index entry stays in memory

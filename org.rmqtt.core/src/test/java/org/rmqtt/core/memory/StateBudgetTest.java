@@ -95,6 +95,13 @@ class StateBudgetTest {
     }
 
     @Test
+    void duplicateDetectionAfterAFailoverHasAnAllowance() {
+        assertThat(budget.addFailoverBytes(6 * PERCENT)).isTrue();
+        assertThat(budget.addFailoverBytes(PERCENT)).isFalse();
+        assertThat(budget.addFailoverBytes(-PERCENT)).isTrue();
+    }
+
+    @Test
     void messagesGetWhatTheStateLeaves() {
         replicated = 50 * PERCENT;
         budget.resizeMessageBudget();
