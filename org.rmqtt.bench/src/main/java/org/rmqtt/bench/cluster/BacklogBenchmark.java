@@ -60,7 +60,9 @@ final class BacklogBenchmark {
             for (BenchNode node : List.of(others.get(0), leader, last)) {
                 worstNanos.set(0);
                 long connAck = visit(node);
-                say("backlog: %s, move to node %d: CONNACK %.2f s, slowest PUBACK %.2f s", label, node.id, seconds(connAck), watch());
+                say(
+                        "backlog: %s, move to node %d: CONNACK %.2f s, slowest PUBACK %.2f s",
+                        label, node.id, seconds(connAck), watch());
             }
             awaitBackfill(label + ", after the moves");
             worstNanos.set(0);
@@ -102,7 +104,9 @@ final class BacklogBenchmark {
         while (leader.figures().getOrDefault("sessions_backfilling", 0L) > 0) {
             Thread.sleep(500);
         }
-        say("backlog: %s: backfilled in %.0f s more, slowest PUBACK %.2f s", label, seconds(System.nanoTime() - start), watch());
+        say(
+                "backlog: %s: backfilled in %.0f s more, slowest PUBACK %.2f s",
+                label, seconds(System.nanoTime() - start), watch());
     }
 
     private void probe(MqttClient publisher) {
@@ -122,7 +126,8 @@ final class BacklogBenchmark {
     }
 
     private void publish(MqttClient publisher, int bytes) throws IOException {
-        publisher.publish(CLIENT, ByteBuffer.allocate(bytes).putLong(published++).array());
+        publisher.publish(
+                CLIENT, ByteBuffer.allocate(bytes).putLong(published++).array());
     }
 
     private void fill(long messages) throws IOException {
@@ -151,7 +156,9 @@ final class BacklogBenchmark {
                 }
             }
         }
-        say("backlog: received all %d messages once and in order, in %.0f s", published, seconds(System.nanoTime() - start));
+        say(
+                "backlog: received all %d messages once and in order, in %.0f s",
+                published, seconds(System.nanoTime() - start));
     }
 
     private static double seconds(long nanos) {

@@ -26,7 +26,7 @@ public final class ClusterFigures implements Callable<Integer> {
             split = ",",
             defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable,broadcast",
             description =
-                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: crowd, retained. durable runs copies, reconnect and rolling")
+                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: backlog, crowd, retained. durable runs copies, reconnect and rolling")
     private List<String> only;
 
     @Option(

@@ -21,7 +21,9 @@ public record BacklogRange(long first, long last) {
                 KeptProto record = KeptProto.parseFrom(boundary.bytes());
                 upTo = Math.max(upTo, record.getCheckpoint().getUpTo());
                 sentBound = Math.max(sentBound, record.getCheckpoint().getSentBound());
-                sentBound = Math.max(sentBound, Math.max(record.getSent().getWindow(), record.getSent().getCount()));
+                sentBound = Math.max(
+                        sentBound,
+                        Math.max(record.getSent().getWindow(), record.getSent().getCount()));
             } catch (InvalidProtocolBufferException e) {
                 // the new primary reports the record
                 return NONE;

@@ -1,12 +1,12 @@
 package org.rmqtt.core.inbox;
 
-import java.util.function.LongPredicate;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.wire.WireMessages;

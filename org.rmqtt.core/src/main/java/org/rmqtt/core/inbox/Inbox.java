@@ -1,6 +1,5 @@
 package org.rmqtt.core.inbox;
 
-import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -9,6 +8,7 @@ import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
@@ -235,7 +235,9 @@ public final class Inbox {
 
     /** Short queues, which most sessions have, do without the memory for this. */
     void noteRecent(long number) {
-        if (checkpoints != null || (tailBytes >= checkpointInterval() / SHORT_QUEUE_PARTS && journal().node().isReplicated())) {
+        if (checkpoints != null
+                || (tailBytes >= checkpointInterval() / SHORT_QUEUE_PARTS
+                        && journal().node().isReplicated())) {
             checkpoints().noteRecent(number);
         }
     }
@@ -258,7 +260,11 @@ public final class Inbox {
     }
 
     KeptCheckpointProto.Builder summary() {
-        return KeptCheckpointProto.newBuilder().setOrder(order).setPacketId(lastPacketId).setAverageBytes(averageBytes).setSentBound(log.sentBound());
+        return KeptCheckpointProto.newBuilder()
+                .setOrder(order)
+                .setPacketId(lastPacketId)
+                .setAverageBytes(averageBytes)
+                .setSentBound(log.sentBound());
     }
 
     // ---- duplicates

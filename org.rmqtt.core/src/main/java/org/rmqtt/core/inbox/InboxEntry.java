@@ -191,7 +191,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     /** Whether the message, or its PUBREL, may be sent now; if not, the action runs when it may. */
     public boolean maySend(Runnable otherwise) {
         // a replica that lacked the entry could not tell its next primary that the client holds the packet identifier
-        if (message != null && record != 0 && needsCommit(message, qos()) && !inbox.log().isBackfilled(record, otherwise)) {
+        if (message != null
+                && record != 0
+                && needsCommit(message, qos())
+                && !inbox.log().isBackfilled(record, otherwise)) {
             return false;
         }
         if (state == State.COMMITTED || !needsCommit(message, qos())) {

@@ -1,7 +1,5 @@
 package org.rmqtt.core.inbox;
 
-import java.util.function.LongPredicate;
-import org.rmqtt.wire.KeptCheckpointProto;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -14,6 +12,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.LongFunction;
+import java.util.function.LongPredicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -21,6 +20,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptOwedProto;
@@ -203,7 +203,8 @@ public final class InboxLoader {
     /** Tells a log where its backlog is, before it gets followers. */
     public void prepare(InboxLog log) {
         log.setSentBound(sentCount(queue));
-        others.values().forEach(record -> log.extendBacklog(record.getCheckpoint().getUpTo()));
+        others.values()
+                .forEach(record -> log.extendBacklog(record.getCheckpoint().getUpTo()));
     }
 
     RecoveredContent restore(Inbox inbox) {
@@ -281,7 +282,11 @@ public final class InboxLoader {
     }
 
     private RecoveredContent restoreQueue(
-            Inbox inbox, List<InboxEntry> released, Set<Integer> releasedIds, List<KeptOwedProto> pendingRetained, int lastPacketId) {
+            Inbox inbox,
+            List<InboxEntry> released,
+            Set<Integer> releasedIds,
+            List<KeptOwedProto> pendingRetained,
+            int lastPacketId) {
         InboxLog log = inbox.log();
         int mayBeSent = sentCount(queue);
         int head = headCount(queue);
@@ -301,7 +306,8 @@ public final class InboxLoader {
             }
             boolean isReleased = !releasedIds.isEmpty() && log.records().get(number) == null;
             if (isReleased || (place < mayBeSent && index.isQos2(i) && releasedIds.contains(index.packetId(i)))) {
-                // a crash came between the record of the PUBREC, which earlier releases wrote without the entry's number, and the drop
+                // a crash came between the record of the PUBREC, which earlier releases wrote without the entry's
+                // number, and the drop
                 log.drop(number);
                 continue;
             }

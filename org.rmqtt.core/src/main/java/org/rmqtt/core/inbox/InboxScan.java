@@ -1,6 +1,5 @@
 package org.rmqtt.core.inbox;
 
-import org.rmqtt.wire.KeptInheritedProto;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
@@ -20,6 +19,7 @@ import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.SessionNumbers;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.KeptCopyProto;
+import org.rmqtt.wire.KeptInheritedProto;
 import org.rmqtt.wire.KeptProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

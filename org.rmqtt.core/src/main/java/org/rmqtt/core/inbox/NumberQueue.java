@@ -1,8 +1,8 @@
 package org.rmqtt.core.inbox;
 
-import java.util.function.LongPredicate;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.LongPredicate;
 
 /** A double-ended queue of record numbers. Consecutive numbers share a slot, so a flood into one session takes almost no memory. */
 final class NumberQueue {

@@ -1,19 +1,19 @@
 package org.rmqtt.core.inbox;
 
-import java.util.stream.Stream;
-import org.rmqtt.wire.CopyRecordProto;
-import org.rmqtt.wire.KeptInheritedProto;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.Stream;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.wire.WireEntries;
+import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptCopyProto;
+import org.rmqtt.wire.KeptInheritedProto;
 import org.rmqtt.wire.KeptProto;
 
 /**

@@ -64,7 +64,8 @@ final class RecordTable {
                     base + offsets[i],
                     locations[i],
                     payloads == null ? null : payloads[i],
-                    contents == null ? null : contents[i], kind(i));
+                    contents == null ? null : contents[i],
+                    kind(i));
         }
 
         long number(int i) {

@@ -205,7 +205,11 @@ final class Backfill {
             peer = holders.get(Math.floorMod(source, holders.size()));
             if (replicator.hears(peer)) {
                 receiver = null;
-                scheduler.link.request(peer, replicas.clientId(), replicas.place(), request.addAllWanted(wanted).build());
+                scheduler.link.request(
+                        peer,
+                        replicas.clientId(),
+                        replicas.place(),
+                        request.addAllWanted(wanted).build());
                 return true;
             }
         }
@@ -226,7 +230,10 @@ final class Backfill {
             bytes += record.getRecord().size();
         }
         droppedEarlier.addAll(reply.getDroppedList());
-        wanted = wanted.stream().limit(reply.getExamined()).filter(this::isAbsent).toList();
+        wanted = wanted.stream()
+                .limit(reply.getExamined())
+                .filter(this::isAbsent)
+                .toList();
         if (!wanted.isEmpty()) {
             lacking.add(peer);
         }
@@ -239,7 +246,9 @@ final class Backfill {
 
     /** No node has the wanted entries. An earlier primary may have dropped them without committing that, which is no loss. */
     private void giveUp() {
-        int lost = (int) wanted.stream().filter(number -> !droppedEarlier.contains(number)).count();
+        int lost = (int) wanted.stream()
+                .filter(number -> !droppedEarlier.contains(number))
+                .count();
         wanted.forEach(log::dropAbsent);
         wanted = List.of();
         batchEntries = Math.min(BATCH_ENTRIES, 2 * batchEntries);

@@ -1,11 +1,11 @@
 package org.rmqtt.core.replication;
 
-import org.rmqtt.core.inbox.BacklogRange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.inbox.BacklogRange;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;

@@ -1,12 +1,12 @@
 package org.rmqtt.core.replication;
 
-import java.util.Collection;
-import java.util.function.LongConsumer;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
@@ -229,7 +229,8 @@ public final class ReplicaSet implements InboxLog.Followers {
         for (long node : wanted) {
             // a new primary does not fill replicas that are about to be left out
             if (node != own && follower(node) == null && (place.copies().contains(own) || catchingUp.contains(node))) {
-                followers.add(Follower.fromScratch(node, replicator.incarnation(node), log, mayCheckpoint(), replicator.env()));
+                followers.add(Follower.fromScratch(
+                        node, replicator.incarnation(node), log, mayCheckpoint(), replicator.env()));
                 replicator.flushSoon(this);
             }
         }
@@ -284,7 +285,9 @@ public final class ReplicaSet implements InboxLog.Followers {
 
     @Override
     public boolean isBackfilled(long record) {
-        return backfill == null || !isLeading() || record < Math.min(presentBelow(place.copies()), presentBelow(proposed));
+        return backfill == null
+                || !isLeading()
+                || record < Math.min(presentBelow(place.copies()), presentBelow(proposed));
     }
 
     @Override

@@ -89,7 +89,8 @@ public final class ReplicaSnapshot {
                 List<StoredRecord> all = new ArrayList<>(found);
                 all.addAll(listed);
                 all.sort(Comparator.comparingLong(StoredRecord::number));
-                portion.learn(all.size(), all.stream().mapToLong(StoredRecord::size).sum());
+                portion.learn(
+                        all.size(), all.stream().mapToLong(StoredRecord::size).sum());
                 if (test(records -> true)) {
                     taker.take(all, nextNumber == RecordSet.NONE);
                 }

@@ -1,8 +1,5 @@
 package org.rmqtt.core.replication;
 
-import java.util.concurrent.Executor;
-import java.util.function.Predicate;
-import org.rmqtt.core.inbox.RecordKind;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -11,12 +8,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordKind;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Portion;
@@ -148,7 +148,8 @@ public final class ReplicaStore {
     /** Completes a new set with the backlog of the replica that this node holds, and drops that. */
     private void supersede(Place place, RecordSet records, InboxPlace now) {
         if (place.held != null && records.next(RecordKind.ABSENT, 1) != RecordSet.NONE) {
-            records.inherit(place.held.records, place.held.term == now.term() ? Long.MAX_VALUE : now.validUpTo(ownNode));
+            records.inherit(
+                    place.held.records, place.held.term == now.term() ? Long.MAX_VALUE : now.validUpTo(ownNode));
         }
         // first: a crash leaves either the replica that this node had, or all of the new one
         records.assign(Owner.ofInbox(now.id()));

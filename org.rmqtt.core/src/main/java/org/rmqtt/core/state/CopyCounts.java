@@ -1,9 +1,9 @@
 package org.rmqtt.core.state;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /** How many inboxes each set of nodes keeps. Written by the applier; any thread may read. */
 final class CopyCounts {

@@ -1,8 +1,8 @@
 package org.rmqtt.core.state;
 
+import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
-import java.util.List;
 
 /**
  * Where a persistent session's inbox is kept; see {@link InboxRules}. Its primary is the owner of the client.
@@ -54,7 +54,10 @@ public record InboxPlace(long id, long term, long configuration, List<Long> copi
 
     /** The nodes that may have entries of the backlog. */
     public List<Long> holders() {
-        return Stream.concat(copies.stream(), donors.stream().map(Donor::node)).distinct().filter(node -> validUpTo(node) > 0).toList();
+        return Stream.concat(copies.stream(), donors.stream().map(Donor::node))
+                .distinct()
+                .filter(node -> validUpTo(node) > 0)
+                .toList();
     }
 
     /**
@@ -88,7 +91,12 @@ public record InboxPlace(long id, long term, long configuration, List<Long> copi
     }
 
     InboxPlace without(List<Long> nodes, long index) {
-        return new InboxPlace(id, term, index, copies.stream().filter(node -> !nodes.contains(node)).toList(), donors);
+        return new InboxPlace(
+                id,
+                term,
+                index,
+                copies.stream().filter(node -> !nodes.contains(node)).toList(),
+                donors);
     }
 
     /** The donors stay listed, because the backfill is not over, but their records no longer count. */

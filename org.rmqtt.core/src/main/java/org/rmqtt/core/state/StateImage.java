@@ -1,6 +1,5 @@
 package org.rmqtt.core.state;
 
-import org.rmqtt.wire.DonorProto;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -13,6 +12,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.rmqtt.core.state.CommandReply.Grant;
 import org.rmqtt.core.wire.WireMessages;
 import org.rmqtt.wire.ClientRecordProto;
+import org.rmqtt.wire.DonorProto;
 import org.rmqtt.wire.InboxPlaceProto;
 import org.rmqtt.wire.NodeRecordProto;
 import org.rmqtt.wire.NodeStoreProto;
@@ -200,7 +200,10 @@ public final class StateImage implements AutoCloseable {
                     .setConfiguration(client.inbox.configuration())
                     .addAllCopies(client.inbox.copies())
                     .addAllDonors(client.inbox.donors().stream()
-                            .map(donor -> DonorProto.newBuilder().setNode(donor.node()).setUpTo(donor.upTo()).build())
+                            .map(donor -> DonorProto.newBuilder()
+                                    .setNode(donor.node())
+                                    .setUpTo(donor.upTo())
+                                    .build())
                             .toList()));
         }
         for (Subscription subscription : client.subscriptions()) {

@@ -132,7 +132,11 @@ final class StateReader {
             InboxPlaceProto inbox = proto.getInbox();
             data.place(
                     client,
-                    new InboxPlace(inbox.getId(), inbox.getTerm(), inbox.getConfiguration(), inbox.getCopiesList(),
+                    new InboxPlace(
+                            inbox.getId(),
+                            inbox.getTerm(),
+                            inbox.getConfiguration(),
+                            inbox.getCopiesList(),
                             inbox.getDonorsList().stream()
                                     .map(donor -> new InboxPlace.Donor(donor.getNode(), donor.getUpTo()))
                                     .toList()));

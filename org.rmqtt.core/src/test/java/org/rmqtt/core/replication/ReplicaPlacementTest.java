@@ -2,11 +2,11 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.function.LongConsumer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.log.ReplyHandler;
@@ -35,7 +35,8 @@ class ReplicaPlacementTest {
     private final class Inboxes implements PrimaryInboxes {
         @Override
         public void fill(String clientId, long configuration, Set<Long> nodes, LongConsumer done) {
-            ReplicaPlacementTest.this.fill(clientId, configuration, nodes, isFilled -> done.accept(isFilled ? 0 : FAILED));
+            ReplicaPlacementTest.this.fill(
+                    clientId, configuration, nodes, isFilled -> done.accept(isFilled ? 0 : FAILED));
         }
 
         @Override

@@ -2,7 +2,6 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.wire.BackfillProto;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -12,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.TestInboxes;
 import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.BackfillProto;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.CopyChangeProto;
 
@@ -22,7 +22,11 @@ class ReplicaSetTest {
     private final TestInboxes process = new TestInboxes();
     private final InboxLog log = process.newLog(TERM);
     private final Link link = new Link();
-    private final LoopReplicator replicator = new LoopReplicator(process.loop, process.node, link, new BackfillScheduler(process.loop, link, new BackfillRate(process.node.env())));
+    private final LoopReplicator replicator = new LoopReplicator(
+            process.loop,
+            process.node,
+            link,
+            new BackfillScheduler(process.loop, link, new BackfillRate(process.node.env())));
     private final ReplicaSet replicas = replicator.lead("c", place(TERM, 1L, 2L), log, List.of(1L, 2L));
 
     private record Batch(long node, CopyChangeProto change, LongConsumer confirm) {}

@@ -16,7 +16,8 @@ import org.rmqtt.wire.CopyChangeProto;
 class ReplicaStoreTest {
     private static final long INBOX = 7;
 
-    private final ReplicaStore store = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, Runnable::run);
+    private final ReplicaStore store =
+            new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, Runnable::run);
 
     /** A client has left this node, come back and left again; the second session, which has nothing yet, is the quicker one. */
     @Test
@@ -49,7 +50,8 @@ class ReplicaStoreTest {
                 .forEach(command -> state.apply(state.appliedIndex() + 1, command));
         InboxPlace place = state.client("c").inbox();
         assertThat(place.isDroppedBy(3)).isTrue();
-        ReplicaStore third = new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, Runnable::run);
+        ReplicaStore third =
+                new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, Runnable::run);
         third.take(CopyChangeProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())

@@ -159,7 +159,8 @@ class WireEntriesTest {
                     .isEqualTo(KeptProto.newBuilder()
                             .setReleased(KeptReleasedProto.newBuilder()
                                     .setPacketId(packetId)
-                                    .setNumber(number).setEntry(packetId * 7L))
+                                    .setNumber(number)
+                                    .setEntry(packetId * 7L))
                             .build()
                             .toByteArray());
         }

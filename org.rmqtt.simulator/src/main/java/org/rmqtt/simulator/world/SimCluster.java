@@ -18,8 +18,8 @@ import org.slf4j.event.Level;
 
 /** Real brokers on one thread, with everything around them simulated. */
 public final class SimCluster {
-    private static final Pattern DAMAGE =
-            Pattern.compile("simulated/.*(damaged|truncated|lacks a segment|lost its header)|storage is damaged");
+    private static final Pattern DAMAGE = Pattern.compile(
+            "simulated/.*(damaged|truncated|lacks a segment|lost its header)|storage is damaged|Lost \\d+ retained");
 
     private final Scheduler scheduler;
     private final Settings settings;

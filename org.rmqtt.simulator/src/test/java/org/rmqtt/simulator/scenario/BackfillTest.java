@@ -28,8 +28,17 @@ class BackfillTest extends ClusterScenario {
     /** The subscriber is offline, and its backlog is on node 1 and on {@link #follower}. */
     private void start(long seed) {
         SimCluster.Settings usual = SimCluster.Settings.of(3);
-        Limits limits = new Limits(Limits.STANDARD.segmentBytes(), Limits.STANDARD.frameItems(), Limits.STANDARD.windowFrames(), 2048);
-        create(seed, new SimCluster.Settings(3, usual.downTimeout(), usual.memoryBytes(), usual.journalBytes(), ReplicaPolicy.DEFAULT, limits))
+        Limits limits = new Limits(
+                Limits.STANDARD.segmentBytes(), Limits.STANDARD.frameItems(), Limits.STANDARD.windowFrames(), 2048);
+        create(
+                        seed,
+                        new SimCluster.Settings(
+                                3,
+                                usual.downTimeout(),
+                                usual.memoryBytes(),
+                                usual.journalBytes(),
+                                ReplicaPolicy.DEFAULT,
+                                limits))
                 .start();
         subscriber = persistent(SUBSCRIBER, 1);
         subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
@@ -157,7 +166,9 @@ class BackfillTest extends ClusterScenario {
         await(runtime(bystander).giveUp(List.of(1L)));
 
         until("the newest message arrives", () -> subscriber.hasReceived(published.get(MESSAGES)));
-        assertThat(published).containsSubsequence(subscriber.received()).hasSizeGreaterThan(subscriber.received().size());
+        assertThat(published)
+                .containsSubsequence(subscriber.received())
+                .hasSizeGreaterThan(subscriber.received().size());
         assertThat(runtime(bystander).counters().get("session.salvaged")).isPositive();
     }
 

@@ -1,6 +1,5 @@
 package org.rmqtt.core.cluster.failover;
 
-import org.rmqtt.wire.BackfillProto;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongFunction;
@@ -13,6 +12,7 @@ import org.rmqtt.core.replication.ReplicaStore;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.wire.BackfillProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.ItemProto;
@@ -81,7 +81,8 @@ final class ContentLink {
                 .setBackfill(message)
                 .build();
         // a donor has to know how far its records count
-        ItemProto item = item(contents).toBuilder().setIndex(place.configuration()).build();
+        ItemProto item =
+                item(contents).toBuilder().setIndex(place.configuration()).build();
         hub.lanes(loop).sendContents(node, item, applied -> {});
     }
 
@@ -121,7 +122,10 @@ final class ContentLink {
             return;
         }
         if (place.copies().contains(ownNode) || place.copies().isEmpty()) {
-            store.snapshot(question.getInbox(), question.getListsBacklog(), parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
+            store.snapshot(
+                    question.getInbox(),
+                    question.getListsBacklog(),
+                    parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
         } else if (question.getReceiver() == fromNode) {
             place.copies().stream().filter(hub::hears).findFirst().ifPresent(copy -> send(loop, copy, question));
         }

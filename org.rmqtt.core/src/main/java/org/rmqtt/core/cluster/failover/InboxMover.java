@@ -1,22 +1,17 @@
 package org.rmqtt.core.cluster.failover;
 
-import java.util.function.IntSupplier;
-import org.rmqtt.wire.BackfillProto;
-import org.rmqtt.core.replication.BackfillRate;
-import org.rmqtt.core.replication.BackfillScheduler;
-import org.rmqtt.core.replication.BackfillServer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
@@ -35,6 +30,9 @@ import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.QueuedMessages;
+import org.rmqtt.core.replication.BackfillRate;
+import org.rmqtt.core.replication.BackfillScheduler;
+import org.rmqtt.core.replication.BackfillServer;
 import org.rmqtt.core.replication.LoopReplicator;
 import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.replication.ReplicaPlacement;
@@ -51,6 +49,7 @@ import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.wire.BackfillProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.FollowProto;
@@ -87,6 +86,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     private final IntSupplier level;
     /** Whether the sessions of this node have been told that the level allows checkpoints; the cluster's thread. */
     private boolean wasBackfillEnabled;
+
     final SessionLosses losses;
 
     private final List<Runnable> afterwards = new ArrayList<>();
@@ -139,7 +139,10 @@ public final class InboxMover implements StateObserver, Inboxes {
         BackfillRate rate = new BackfillRate(nodeDelivery.journal().env());
         for (SessionLoop loop : loops) {
             copies[loop.index()] = new LoopReplicator(
-                    loop, nodeDelivery.journal(), new LoopLink(ownNode, loop, hub, clients, () -> policy), new BackfillScheduler(loop, new LoopBackfillLink(this, loop), rate));
+                    loop,
+                    nodeDelivery.journal(),
+                    new LoopLink(ownNode, loop, hub, clients, () -> policy),
+                    new BackfillScheduler(loop, new LoopBackfillLink(this, loop), rate));
         }
         this.keeper = new ReplicaPlacement(clients, allClients, new LocalPrimaries(registry), log, this::lookSoon);
         this.thread = thread;
@@ -590,7 +593,8 @@ public final class InboxMover implements StateObserver, Inboxes {
             link.onContents(fromNode, contents, delivery.loop());
         } else if (backfill.getIsReply()) {
             LoopReplicator home = copies[Math.floorMod(backfill.getLoop(), copies.length)];
-            home.loop().execute(() -> home.backfills().onReply(fromNode, contents.getInbox(), contents.getTerm(), backfill));
+            home.loop().execute(() -> home.backfills()
+                    .onReply(fromNode, contents.getInbox(), contents.getTerm(), backfill));
         } else if (place != null && place.id() == contents.getInbox() && place.term() == contents.getTerm()) {
             backfillServer.handle(
                     place,

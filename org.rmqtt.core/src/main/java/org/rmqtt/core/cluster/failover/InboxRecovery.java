@@ -123,7 +123,13 @@ final class InboxRecovery {
             look();
         } else if (next != -1) {
             asked.add(next);
-            mover.link().askFor(session, place, next, question, mover.backfills() && !place.copies().isEmpty());
+            mover.link()
+                    .askFor(
+                            session,
+                            place,
+                            next,
+                            question,
+                            mover.backfills() && !place.copies().isEmpty());
         } else {
             asked.clear();
         }
@@ -163,8 +169,7 @@ final class InboxRecovery {
 
     private void readOwn(ReplicaSnapshot snapshot, InboxLoader loader) {
         snapshot.next((records, isLast) -> {
-            records.forEach(
-                    record -> loader.add(record, snapshot.isInJournal(record.number())));
+            records.forEach(record -> loader.add(record, snapshot.isInJournal(record.number())));
             if (isLast) {
                 loader.finish(snapshot::get, mover.journal().current(), () -> session.loop()
                         .execute(() -> takeOwn(snapshot, loader)));

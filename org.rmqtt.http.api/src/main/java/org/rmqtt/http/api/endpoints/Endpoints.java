@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 import org.rmqtt.http.api.figures.HistoryReplicas;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -245,11 +246,11 @@ public final class Endpoints {
     }
 
     private static Reply replicated(Reply health, JsonElement cluster) {
-        JsonElement sessions =
-                cluster.getAsJsonObject().getAsJsonObject("figures").get("sessions_under_replicated");
-        return sessions == null || sessions.getAsLong() == 0
-                ? yesOrNo(health)
-                : new Reply(503, "text/plain", "not replicated");
+        JsonObject metrics = cluster.getAsJsonObject().getAsJsonObject("figures");
+        boolean isReplicated = Stream.of("sessions_under_replicated", "sessions_backfilling")
+                .map(metrics::get)
+                .allMatch(sessions -> sessions == null || sessions.getAsLong() == 0);
+        return isReplicated ? yesOrNo(health) : new Reply(503, "text/plain", "not replicated");
     }
 
     private static Reply yesOrNo(Reply health) {
