@@ -56,12 +56,12 @@ class StateBudgetTest {
     @Test
     void thirtyThousandConnectedClientsWithFiveSubscriptionsFitInto512Megabytes() {
         String id = "device-0000000000012345";
-        long each = StateWeight.SESSION
+        long each = (long) StateWeight.SESSION
                 + StateWeight.client(id, true, 0)
                 + StateWeight.identity(id, "user")
                 + StateWeight.connection("tcp.external")
                 + 6 * StateWeight.JOURNAL_RECORD
-                + 5 * (StateWeight.subscription("x".repeat(40)) + 2 * StateWeight.FILTER_LEVEL);
+                + 5L * (StateWeight.subscription("x".repeat(40)) + 2 * StateWeight.FILTER_LEVEL);
 
         assertThat(budget.reserve(30_000 * each)).isTrue();
     }
