@@ -346,10 +346,12 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
             return;
         }
         try {
+            // read first: an edit that arrives between the two reads must not be restored as if it were damage
+            boolean isIntact = installer.isIntact(pid);
             // a listener that was deleted at run time stays closed at the next start
             Map<String, Object> changes = event.getType() != ConfigurationEvent.CM_DELETED
                     ? installer.foreignChanges(pid)
-                    : pid.contains("~") && !installer.isIntact(pid) ? Map.of("enable", false) : Map.of();
+                    : pid.contains("~") && !isIntact ? Map.of("enable", false) : Map.of();
             if (event.getFactoryPid() != null
                     && !pid.matches(".*~(" + String.join("|", Catalog.LISTENER_KINDS) + ")\\..+")) {
                 LOG.warn(
@@ -357,7 +359,7 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
                         pid);
             } else if (!changes.isEmpty()) {
                 persistOrRestore(pid, changes);
-            } else if (!installer.isIntact(pid)) {
+            } else if (!isIntact) {
                 reconcile(pid);
             }
         } catch (IOException | RuntimeException e) {
