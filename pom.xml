@@ -17,59 +17,59 @@
 
   <modules>
     <module>cnf</module>
-    <module>org.rmqtt.test.support</module>
+    <module>testing/org.rmqtt.test.support</module>
     <module>org.rmqtt.api</module>
-    <module>org.rmqtt.wire</module>
+    <module>platform/org.rmqtt.wire</module>
     <module>org.rmqtt.core</module>
     <module>org.rmqtt.transport</module>
-    <module>org.rmqtt.runtime</module>
-    <module>org.rmqtt.console</module>
-    <module>org.rmqtt.config</module>
-    <module>org.rmqtt.launcher</module>
-    <module>org.rmqtt.shell</module>
-    <module>org.rmqtt.http.api</module>
-    <module>org.rmqtt.web.hook</module>
-    <module>org.rmqtt.acl</module>
-    <module>org.rmqtt.auth.file</module>
-    <module>org.rmqtt.auth.http</module>
-    <module>org.rmqtt.auth.jwt</module>
-    <module>org.rmqtt.auth.ldap</module>
-    <module>org.rmqtt.auth.sql</module>
-    <module>org.rmqtt.ban</module>
-    <module>org.rmqtt.cluster.broadcast</module>
-    <module>org.rmqtt.topic</module>
-    <module>org.rmqtt.tenants</module>
-    <module>org.rmqtt.bridge</module>
-    <module>org.rmqtt.bridge.mqtt</module>
-    <module>org.rmqtt.bridge.kafka</module>
-    <module>org.rmqtt.bridge.nats</module>
-    <module>org.rmqtt.bridge.reductstore</module>
-    <module>org.rmqtt.bridge.pulsar</module>
-    <module>org.rmqtt.expression</module>
-    <module>org.rmqtt.bridge.sql</module>
-    <module>org.rmqtt.bridge.http</module>
-    <module>org.rmqtt.republish</module>
-    <module>org.rmqtt.session.storage</module>
-    <module>org.rmqtt.session.storage.redis</module>
-    <module>org.rmqtt.message.storage</module>
-    <module>org.rmqtt.sparkplug</module>
-    <module>org.rmqtt.sys.topic</module>
-    <module>org.rmqtt.opentelemetry</module>
-    <module>org.rmqtt.plugin.template</module>
-    <module>org.rmqtt.testkit</module>
-    <module>org.rmqtt.bom</module>
-    <module>org.rmqtt.lib.grpc</module>
-    <module>org.rmqtt.lib.ratis</module>
+    <module>platform/org.rmqtt.runtime</module>
+    <module>platform/org.rmqtt.console</module>
+    <module>platform/org.rmqtt.config</module>
+    <module>platform/org.rmqtt.launcher</module>
+    <module>platform/org.rmqtt.shell</module>
+    <module>extensions/operations/org.rmqtt.http.api</module>
+    <module>extensions/operations/org.rmqtt.web.hook</module>
+    <module>extensions/auth/org.rmqtt.acl</module>
+    <module>extensions/auth/org.rmqtt.auth.file</module>
+    <module>extensions/auth/org.rmqtt.auth.http</module>
+    <module>extensions/auth/org.rmqtt.auth.jwt</module>
+    <module>extensions/auth/org.rmqtt.auth.ldap</module>
+    <module>extensions/auth/org.rmqtt.auth.sql</module>
+    <module>extensions/auth/org.rmqtt.ban</module>
+    <module>extensions/messaging/org.rmqtt.cluster.broadcast</module>
+    <module>extensions/messaging/org.rmqtt.topic</module>
+    <module>extensions/auth/org.rmqtt.tenants</module>
+    <module>extensions/bridge/org.rmqtt.bridge</module>
+    <module>extensions/bridge/org.rmqtt.bridge.mqtt</module>
+    <module>extensions/bridge/org.rmqtt.bridge.kafka</module>
+    <module>extensions/bridge/org.rmqtt.bridge.nats</module>
+    <module>extensions/bridge/org.rmqtt.bridge.reductstore</module>
+    <module>extensions/bridge/org.rmqtt.bridge.pulsar</module>
+    <module>extensions/bridge/org.rmqtt.expression</module>
+    <module>extensions/bridge/org.rmqtt.bridge.sql</module>
+    <module>extensions/bridge/org.rmqtt.bridge.http</module>
+    <module>extensions/bridge/org.rmqtt.republish</module>
+    <module>extensions/storage/org.rmqtt.session.storage</module>
+    <module>extensions/storage/org.rmqtt.session.storage.redis</module>
+    <module>extensions/storage/org.rmqtt.message.storage</module>
+    <module>extensions/messaging/org.rmqtt.sparkplug</module>
+    <module>extensions/operations/org.rmqtt.sys.topic</module>
+    <module>extensions/operations/org.rmqtt.opentelemetry</module>
+    <module>sdk/org.rmqtt.plugin.template</module>
+    <module>sdk/org.rmqtt.testkit</module>
+    <module>sdk/org.rmqtt.bom</module>
+    <module>platform/org.rmqtt.lib.grpc</module>
+    <module>platform/org.rmqtt.lib.ratis</module>
     <module>org.rmqtt.cluster.grpc</module>
     <module>org.rmqtt.cluster.raft</module>
-    <module>org.rmqtt.mosquitto</module>
+    <module>platform/org.rmqtt.mosquitto</module>
     <module>run</module>
-    <module>org.rmqtt.embedded</module>
-    <module>org.rmqtt.embedded.plugins</module>
-    <module>org.rmqtt.simulator</module>
-    <module>org.rmqtt.bench</module>
-    <module>org.rmqtt.framework.test</module>
-    <module>org.rmqtt.itest</module>
+    <module>sdk/org.rmqtt.embedded</module>
+    <module>sdk/org.rmqtt.embedded.plugins</module>
+    <module>testing/org.rmqtt.simulator</module>
+    <module>testing/org.rmqtt.bench</module>
+    <module>testing/org.rmqtt.framework.test</module>
+    <module>testing/org.rmqtt.itest</module>
   </modules>
 
   <dependencies>

@@ -255,7 +255,7 @@
                   <zipgroupfileset dir="${project.build.directory}/launcher" includes="*.jar"/>
                   <zipfileset dir="${project.build.directory}/export/rmqtt" includes="*.jar" prefix="bundles"/>
                   <zipfileset dir="${project.build.directory}/natives" prefix="bundles"/>
-                  <zipfileset file="${project.basedir}/../org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
+                  <zipfileset file="${project.basedir}/../platform/org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
                   <zipfileset file="${project.build.directory}/index" fullpath="bundles/index"/>
                 </jar>
               </target>
@@ -280,10 +280,10 @@
                 </macrodef>
                 <delete dir="${sdk}" defaultexcludes="false"/>
                 <publish module="org.rmqtt.api" artifact="org.rmqtt.api"/>
-                <publish module="org.rmqtt.embedded" artifact="rmqtt-embedded"/>
-                <publish module="org.rmqtt.embedded.plugins" artifact="rmqtt-embedded-plugins"/>
-                <publish module="org.rmqtt.testkit" artifact="rmqtt-testkit"/>
-                <publish module="org.rmqtt.bom" artifact="rmqtt-bom"/>
+                <publish module="sdk/org.rmqtt.embedded" artifact="rmqtt-embedded"/>
+                <publish module="sdk/org.rmqtt.embedded.plugins" artifact="rmqtt-embedded-plugins"/>
+                <publish module="sdk/org.rmqtt.testkit" artifact="rmqtt-testkit"/>
+                <publish module="sdk/org.rmqtt.bom" artifact="rmqtt-bom"/>
                 <checksum algorithm="MD5" fileext=".md5"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <checksum algorithm="SHA-1" fileext=".sha1"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <copy todir="${sdk}/project" encoding="UTF-8">

@@ -6,14 +6,14 @@ on:
       - .ci/server*
       - .github/workflows/**
       - cnf/pom.xml
-      - org.rmqtt.bridge/**
-      - org.rmqtt.bridge.pulsar/**
-      - org.rmqtt.bridge.reductstore/**
+      - extensions/bridge/org.rmqtt.bridge/**
+      - extensions/bridge/org.rmqtt.bridge.pulsar/**
+      - extensions/bridge/org.rmqtt.bridge.reductstore/**
       - org.rmqtt.cluster.raft/**/discovery/**
-      - org.rmqtt.itest/**/bridge/**
-      - org.rmqtt.itest/**/deploy/**
-      - org.rmqtt.itest/**/fixture/**
-      - org.rmqtt.itest/**/servers/**
+      - testing/org.rmqtt.itest/**/bridge/**
+      - testing/org.rmqtt.itest/**/deploy/**
+      - testing/org.rmqtt.itest/**/fixture/**
+      - testing/org.rmqtt.itest/**/servers/**
       - run/entrypoint
       - run/helm/**
       - run/kubernetes.yaml

@@ -1,0 +1,196 @@
+package org.rmqtt.config.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.config.key.PluginCatalog;
+import org.rmqtt.config.key.TestCatalog;
+import org.rmqtt.config.load.Loaded;
+import org.rmqtt.config.load.Loader;
+import org.rmqtt.config.load.Overrides;
+import org.rmqtt.config.load.Problem;
+import org.rmqtt.config.load.Sources;
+import org.rmqtt.config.sync.ConfigFiles;
+import org.rmqtt.config.sync.UsabilityCheck;
+import org.rmqtt.config.toml.TomlFile;
+
+class ProductionChecklistTest {
+    private static final String MAIN = "main";
+    private static final PluginCatalog CATALOG = TestCatalog.with(null);
+
+    private static final Map<String, String> DECLARED_BY = Map.of(
+            "http_bearer_token", "rmqtt-http-api",
+            "storage.disk.max_size", "rmqtt-session-storage",
+            "rule.alarm_raised.0.action", "rmqtt-web-hook",
+            "bridges.0.expiry_interval", "rmqtt-bridge-ingress-mqtt",
+            "node_grpc_addrs", "rmqtt-cluster-raft",
+            "raft_peer_addrs", "rmqtt-cluster-raft");
+
+    /** A configuration with nothing open. */
+    private final Map<String, String> files = new HashMap<>(Map.of(
+            MAIN,
+            """
+            http = { laddr = '0.0.0.0:6060', cert = 'c', key = 'k' }
+            [listener.tls.a]
+            addr = '0.0.0.0:8883'
+            cert = 'c'
+            key = 'k'
+            ticket_secret_file = 't'
+            allow_anonymous = false
+            max_mqueue_len = 10
+            message_expiry_interval = '0'
+            max_publishes_per_second = 5
+            max_connections_per_address = 7
+            [listener.tcp.local]
+            addr = '127.0.0.1:1883'
+            allow_anonymous = true
+            max_mqueue_len = 20
+            message_expiry_interval = '1h'
+            [listener.ws.off]
+            enable = false
+            addr = '0.0.0.0:8080'
+            """,
+            "rmqtt-http-api",
+            "http_bearer_token = 't'\nmessage_expiry_interval = '0'",
+            "rmqtt-session-storage",
+            "storage.disk.max_size = '1GB'",
+            "rmqtt-web-hook",
+            "rule.alarm_raised = [{action = 'a'}]",
+            "rmqtt-bridge-ingress-mqtt",
+            "[[bridges]]\nenable = true\nexpiry_interval = '0'\n[[bridges]]\nenable = false",
+            "rmqtt-cluster-raft",
+            "raft_peer_addrs = ['1@a:1', '2@b:1', '3@c:1']\nsecret = 'sixteen-letters!'"));
+
+    @TempDir
+    Path directory;
+
+    private Path data;
+    private Path plugins;
+
+    @BeforeEach
+    void createDirectories() throws IOException {
+        data = directory.resolve("data");
+        plugins = withMode(directory.resolve("plugins"), "rwxr-xr-x");
+    }
+
+    private static Path withMode(Path directory, String mode) throws IOException {
+        return Files.setPosixFilePermissions(Files.createDirectories(directory), PosixFilePermissions.fromString(mode));
+    }
+
+    private Loaded load() {
+        Map<String, List<TomlFile>> parsed = new HashMap<>();
+        files.forEach((name, text) -> parsed.put(name, List.of(TomlFile.parse(name, text))));
+        return Loader.load(new Sources(parsed.remove(MAIN), parsed, Map.of(), Map.of(), Overrides.NONE), CATALOG);
+    }
+
+    private List<ChecklistItem> items() {
+        return new ProductionChecklist(
+                        load(),
+                        files.keySet(),
+                        (plugin, key) -> plugin.equals(DECLARED_BY.get(key)),
+                        data,
+                        Optional.of(plugins))
+                .items();
+    }
+
+    private List<String> findings() {
+        return items().stream().flatMap(item -> item.findings().stream()).toList();
+    }
+
+    @Test
+    void hasOneItemForEachCheckBoxOfTheManual() throws IOException {
+        assertThat(Files.readAllLines(Path.of("../../docs/production.md")))
+                .filteredOn(line -> line.startsWith("- [ ]"))
+                .hasSameSizeAs(items());
+    }
+
+    @Test
+    void aHardenedConfigurationHasNothingOpen() {
+        assertThat(findings()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            main | allow_anonymous = false | allow_anonymous = true | listener.tls.a.allow_anonymous is true
+            main | allow_anonymous = true | "allow_anonymous = true\\nproxy_protocol = true" | listener.tcp.local.allow_anonymous
+            main | enable = false | "" | listener.ws.off accepts connections without TLS
+            main | ", cert = 'c'" | "" | http.cert or http.key is not set
+            main | max_mqueue_len = 10 | "" | listener.tls.a.max_mqueue_len is not set
+            main | message_expiry_interval = '1h' | "" | listener.tcp.local.message_expiry_interval is not set
+            main | per_second = 5 | per_second = 0 | listener.tls.a has neither max_publishes_per_second
+            main | max_connections_per_address = 7 | "" | listener.tls.a.max_connections_per_address is unlimited
+            main | ticket_secret_file = 't' | "" | listener.tls.a.ticket_secret_file is not set
+            rmqtt-http-api | 't' | '' | http_bearer_token is not set
+            rmqtt-http-api | message_expiry_interval = '0' | "" | rmqtt-http-api: message_expiry_interval is not set
+            rmqtt-session-storage | 1GB | 0 | storage.disk.max_size is not set
+            rmqtt-session-storage | disk.max_size = '1GB' | type = 'ram' | sessions are not persisted
+            rmqtt-web-hook | alarm_raised | alarm_cleared | has no rule.alarm_raised
+            rmqtt-bridge-ingress-mqtt | expiry_interval = '0' | "" | bridges.0.expiry_interval is not set
+            rmqtt-cluster-raft | ", '3@c:1'" | "" | raft_peer_addrs is 2
+            rmqtt-cluster-raft | secret | "discovery = {seeds = ['a'], expect = 4}\\nsecret" | discovery.expect is 4
+            rmqtt-cluster-raft | sixteen- | "" | set tls.certificate
+            rmqtt-cluster-raft | secret | insecure = true\\nsecret | set tls.certificate
+            """)
+    void namesWhatAnEditOpens(String file, String old, String replacement, String finding) {
+        files.put(file, files.get(file).replace(old, replacement.replace("\\n", "\n")));
+        assertThat(findings()).anyMatch(text -> text.contains(finding));
+    }
+
+    @Test
+    void namesDirectoriesThatOtherUsersCanAccess() throws IOException {
+        withMode(data, "rwx------");
+        assertThat(findings()).isEmpty();
+        withMode(data, "rwxr-x---");
+        withMode(plugins, "rwxrwxr-x");
+        assertThat(findings())
+                .containsExactly(
+                        data + " is accessible to other users (rwxr-x---)",
+                        plugins + " is writable by other users (rwxrwxr-x)");
+    }
+
+    @Test
+    void skipsTheClusterOnASingleNode() {
+        files.remove("rmqtt-cluster-raft");
+        assertThat(items())
+                .filteredOn(item -> item.status() == ChecklistItem.Status.SKIPPED)
+                .hasSize(5);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            textBlock =
+                    """
+            listener.tcp.a = {addr = '127.0.0.1:1', enable = false} | true
+            listener.tls.a.addr = '127.0.0.1:1' | true
+            listener.tls.a = {addr = '127.0.0.1:1', cert = 'missing', key = 'missing'} | true
+            listener.tcp.a.addr = '127.0.0.1:1' | false
+            node.id = 1 | false
+            """)
+    void warnsIfNoListenerWouldStart(String main, boolean warns) {
+        files.put(MAIN, main);
+        ConfigFiles none = new ConfigFiles(null, Path.of("data"), Map.of(), Map.of(), warning -> {});
+        assertThat(StartProblems.of(load(), new UsabilityCheck(CATALOG, none, plugin -> false), Set.of(), Set.of()))
+                .filteredOn(problem -> problem.severity() == Problem.Severity.WARNING
+                        && problem.text().startsWith("no listener would start"))
+                .hasSize(warns ? 1 : 0);
+    }
+}

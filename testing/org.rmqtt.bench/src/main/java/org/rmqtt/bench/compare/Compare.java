@@ -1,0 +1,198 @@
+package org.rmqtt.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.rmqtt.bench.load.ProcessFolders;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** Makes this broker and others do the same in turn, and prints a table of medians and ratios. */
+@Command(name = "bench", mixinStandardHelpOptions = true, description = "Compares this broker with others.")
+public final class Compare implements Callable<Integer> {
+    private static final List<String> QUICK = List.of(
+            "pairs",
+            "fan-out",
+            "fan-in",
+            "connect",
+            "filters",
+            "retained",
+            "cold",
+            "durable-qos2",
+            "durable-fan-out",
+            "fleet",
+            "cluster",
+            "small");
+
+    @Option(names = "--home", required = true, description = "The root of the source tree")
+    private Path home;
+
+    @Option(
+            names = "--peers",
+            split = ",",
+            defaultValue =
+                    "rmqtt,rmqtt-small,mosquitto,hivemq,mica,relay,rmqtt-ram,rmqtt-acl,rmqtt-rewrite,rmqtt-bridge,mosquitto-disk,hivemq-disk,"
+                            + "rmqtt-tls,mosquitto-tls,hivemq-tls,rmqtt-cold,rmqtt-new,rmqtt-transports",
+            description =
+                    "Brokers to compare (default: ${DEFAULT-VALUE}). Also available: rmqtt-equipped, with access rules and a bridge")
+    private List<String> peers;
+
+    @Option(names = "--only", split = ",", description = "Workloads to run, by name or by first word (default: all)")
+    private List<String> only;
+
+    @Option(
+            names = "--rounds",
+            defaultValue = "3",
+            description = "Runs of each workload on each broker (default: ${DEFAULT-VALUE})")
+    private int rounds;
+
+    @Option(
+            names = "--warm-up",
+            defaultValue = "3",
+            description = "Warm-up time in seconds (default: ${DEFAULT-VALUE})")
+    private int warmUp;
+
+    @Option(
+            names = "--seconds",
+            defaultValue = "5",
+            description = "Measurement time in seconds (default: ${DEFAULT-VALUE})")
+    private int seconds;
+
+    @Option(
+            names = "--heap",
+            defaultValue = "-Xms512m -Xmx2g",
+            description = "JVM options of the brokers (default: ${DEFAULT-VALUE})")
+    private String heap;
+
+    @Option(
+            names = "--baseline",
+            split = ",",
+            description = "Other built source trees whose brokers run the same workloads as baselines")
+    private List<Path> baselines = List.of();
+
+    @Option(
+            names = "--quick",
+            description =
+                    "Runs the main workloads briefly, and compares them with the recorded results and with each --baseline")
+    private boolean isQuick;
+
+    private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
+    private final Set<BrokerUnderTest> prepared = new HashSet<>();
+
+    /** Runs it. */
+    public static void main(String[] args) {
+        System.exit(new CommandLine(new Compare()).execute(args));
+    }
+
+    @Override
+    public Integer call() throws IOException, InterruptedException {
+        if (isQuick) {
+            peers = List.of(
+                    "rmqtt",
+                    "rmqtt-equipped",
+                    "rmqtt-small",
+                    "rmqtt-cold",
+                    "rmqtt-new",
+                    "rmqtt-ram",
+                    "mosquitto",
+                    "relay");
+            only = only == null ? QUICK : only;
+            rounds = 2;
+            seconds = 3;
+        }
+        Map<String, Workload> all = Workload.all();
+        List<String> names = only == null
+                ? List.copyOf(all.keySet())
+                : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
+        if (!all.keySet().containsAll(names)) {
+            throw new IllegalArgumentException("unknown workload; expected one of " + String.join(", ", all.keySet()));
+        }
+        Path folder = Files.createTempDirectory("rmqtt-bench");
+        Brokers known = new Brokers(home.toAbsolutePath().normalize(), folder, heap);
+        List<BrokerUnderTest> brokers = known.of(peers.stream()
+                .filter(peer -> names.stream().anyMatch(name -> all.get(name).isFor(peer)))
+                .toList());
+        for (Path baseline : baselines) {
+            brokers.addAll(known.baselines(baseline.toAbsolutePath().normalize(), peers));
+        }
+        List<FigureTable> tables = new ArrayList<>();
+        for (String name : names) {
+            tables.add(compare(all.get(name), brokers));
+        }
+        for (BrokerUnderTest.Running broker : running.values()) {
+            broker.close();
+        }
+        ProcessFolders.delete(folder);
+        tables.forEach(FigureTable::print);
+        if (isQuick) {
+            new RecordedFigures(home.resolve("testing/org.rmqtt.bench/figures.tsv"))
+                    .compare(tables, home.resolve("testing/org.rmqtt.bench/target/figures.tsv"));
+        }
+        return 0;
+    }
+
+    /** The workloads whose names begin with a word; else the word itself. */
+    private static Stream<String> family(Set<String> names, String word) {
+        List<String> found =
+                names.stream().filter(name -> name.startsWith(word + "-")).toList();
+        return found.isEmpty() ? Stream.of(word) : found.stream();
+    }
+
+    private FigureTable compare(Workload workload, List<BrokerUnderTest> brokers)
+            throws IOException, InterruptedException {
+        List<BrokerUnderTest> able =
+                brokers.stream().filter(broker -> workload.isFor(broker.name())).toList();
+        FigureTable table = new FigureTable(
+                workload.name(), able.stream().map(BrokerUnderTest::name).toList());
+        for (int round = 1; round <= rounds; round++) {
+            for (BrokerUnderTest broker : able) {
+                Map<String, Double> figures = once(workload, broker);
+                table.add(broker.name(), figures);
+                say(workload.name() + " round " + round + " " + broker.name(), figures);
+            }
+        }
+        return table;
+    }
+
+    private static void say(String run, Map<String, Double> figures) {
+        figures.forEach((name, value) -> System.out.printf(Locale.ROOT, "%-32s %-40s %12.2f%n", run, name, value));
+    }
+
+    private Map<String, Double> once(Workload workload, BrokerUnderTest broker)
+            throws IOException, InterruptedException {
+        if (workload.fresh()) {
+            BrokerUnderTest.Running old = running.remove(broker);
+            if (old != null) {
+                old.close();
+            }
+            prepare(broker);
+            broker.deleteData();
+            try (BrokerUnderTest.Running fresh = broker.start()) {
+                return workload.run().on(fresh, warmUp, seconds);
+            }
+        }
+        if (!running.containsKey(broker)) {
+            running.put(broker, broker.start());
+        }
+        return workload.run().on(running.get(broker), warmUp, seconds);
+    }
+
+    /** Lets it run once, so that each start that is measured finds what a broker leaves behind for the next one. */
+    private void prepare(BrokerUnderTest broker) throws IOException, InterruptedException {
+        if (prepared.add(broker)) {
+            try (BrokerUnderTest.Running first = broker.start()) {
+                first.settle();
+            }
+        }
+    }
+}

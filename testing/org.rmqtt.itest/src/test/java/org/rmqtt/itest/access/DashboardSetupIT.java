@@ -1,0 +1,251 @@
+package org.rmqtt.itest.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.access.Logins.code;
+import static org.rmqtt.itest.access.Logins.connect;
+
+import com.google.gson.Gson;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Browser;
+import org.rmqtt.itest.fixture.Peer;
+
+/** Adding bridges, rules and users in the dashboard, and its translation of server messages, in a real browser. */
+@Tag("long")
+class DashboardSetupIT {
+    private static final Gson GSON = new Gson();
+    private static final String BRIDGE = "rmqtt-bridge-egress-mqtt";
+    private static final String NO_DIALOG = "!document.querySelector('dialog')";
+
+    @TempDir
+    static Path directory;
+
+    private static BrokerProcess broker;
+    private static Browser browser;
+
+    @BeforeAll
+    static void start() throws Exception {
+        broker = BrokerProcess.in(Files.createDirectory(directory.resolve("near")))
+                .plugin("rmqtt-http-api", "")
+                .start();
+        browser = new Browser(
+                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"), directory.resolve("driver.log"));
+        go("overview");
+    }
+
+    @AfterAll
+    static void stop() throws Exception {
+        try {
+            browser.close();
+        } finally {
+            broker.close();
+        }
+    }
+
+    private static Browser go(String page) throws Exception {
+        return browser.open("about:blank")
+                .open("http://127.0.0.1:" + broker.httpPort() + "/dashboard/#" + page)
+                .await("document.getElementById('page-" + page + "')");
+    }
+
+    private static String input(String name) {
+        return "//input[@name='" + name + "']";
+    }
+
+    private static String button(String text) {
+        return "//button[.='" + text + "']";
+    }
+
+    private static Browser fillInBridge(String name, int port) throws Exception {
+        return browser.click(button("Add a bridge"))
+                .type(input("name"), name)
+                .type(input("server"), "tcp://127.0.0.1:" + port)
+                .type(input("entries.0.local.topic_filter"), name + "/#");
+    }
+
+    @Test
+    void aBridgeIsTestedAndAddedBesideTheOthers() throws Exception {
+        try (BrokerProcess far = BrokerProcess.in(Files.createDirectory(directory.resolve("far")))
+                        .start();
+                Peer there = Peer.of(5, "there").connect(far.port());
+                Peer here = Peer.of(5, "here").connect(broker.port())) {
+            there.subscribe("+/level", 1);
+            go("bridges");
+            fillInBridge("first", BrokerProcess.freePort())
+                    .click("//dialog" + button("Test the connection"))
+                    .awaitText("Connection test failed")
+                    .type(input("server"), "tcp://127.0.0.1:" + far.port())
+                    .click("//dialog" + button("Test the connection"))
+                    .awaitText("Connection test succeeded.")
+                    .picture("add-bridge");
+            assertThat(new Api(broker).get("/bridges").text()).isEqualTo("[]");
+            browser.click(button("Save")).await(NO_DIALOG);
+            assertThat(Files.readString(broker.config()))
+                    .as("started after a restart too")
+                    .contains(BRIDGE);
+
+            fillInBridge("first", far.port()).click(button("Save")).awaitText("A bridge named first already exists");
+            browser.type(input("name"), "second")
+                    .type(input("entries.0.local.topic_filter"), "second/#")
+                    .click("//summary[.='Advanced']")
+                    .type(input("queue.max_messages"), "many" + Browser.ENTER)
+                    .awaitText("queue.max_messages = many")
+                    .type(input("queue.max_messages"), "77" + Browser.ENTER)
+                    .await(NO_DIALOG)
+                    .await("[...document.querySelectorAll('article .badge.good')].length === 2");
+
+            for (String name : List.of("first", "second")) {
+                here.publish(name + "/level", 1, name);
+                assertThat(there.take().text()).isEqualTo(name);
+            }
+            assertThat(new Api(broker).get("/plugins/1/" + BRIDGE + "/config").text())
+                    .contains("\"bridges.1.queue.max_messages\"")
+                    .doesNotContain("\"bridges.0.queue.max_messages\"");
+        }
+    }
+
+    @Test
+    void aShadowedRuleIsMarkedUntilItIsMovedUp() throws Exception {
+        String row = "//tr[contains(.,'<b>vault')]";
+        go("rules")
+                .click(button("Add a rule"))
+                .click("//option[.='Deny']")
+                .type("//dialog" + input("clientid"), "spy")
+                .type("//textarea", "vault/#")
+                .type(input("position"), "5")
+                .type(input("name"), "<b>vault" + Browser.ENTER)
+                .awaitText("Never matches: shadowed by rule 4.")
+                .picture("rule-shadowed")
+                .click(row + button("Move up"))
+                .await("!document.body.innerText.includes('Never matches')");
+        assertThat(new Api(broker).get("/acl").text()).doesNotContain("vault");
+
+        browser.click(button("Save")).await("!document.body.innerText.includes('unsaved changes')");
+        new Api(broker).await("/acl", answer -> answer.text().contains("vault"));
+        browser.type(input("clientid"), "spy")
+                .type(input("topic"), "vault/key" + Browser.ENTER)
+                .awaitText("Denied: rule 4 of rmqtt-acl (<b>vault)");
+
+        browser.click(row + button("Delete")).click(button("Discard")).click(row + button("Delete"));
+        browser.click(button("Save"));
+        new Api(broker).await("/acl", answer -> !answer.text().contains("vault"));
+    }
+
+    @Test
+    void theFirstUserStartsThePasswordPlugin() throws Exception {
+        go("users")
+                .type(input("username"), "a:b")
+                .type(input("password"), "pw" + Browser.ENTER)
+                .awaitText("must not contain a colon")
+                .type(input("username"), "ada" + Browser.ENTER)
+                .awaitText("Start rmqtt-auth-file on all nodes and add the user ada?")
+                .picture("first-user");
+        try (Peer before = connect(broker, "before", "stranger", "any")) {
+            browser.click(button("Start and add")).await("document.querySelector('td')?.innerText === 'ada'");
+
+            assertThat(code(broker.port(), Peer.of(5, "a").credentials("ada", "pw")))
+                    .isZero();
+            assertThat(code(broker.port(), Peer.of(5, "b").credentials("ada", "wrong")))
+                    .isNotZero();
+            before.ping();
+            assertThat(Files.readString(broker.config()))
+                    .as("started after a restart too")
+                    .contains("rmqtt-auth-file");
+        }
+    }
+
+    @Test
+    void aLongClientIdStaysOnOneLine() throws Exception {
+        try (Peer peer = Peer.of(5, "long-".repeat(40)).connect(broker.port())) {
+            peer.ping();
+            go("clients").awaitText("long-long");
+
+            assertThat(browser.evaluate(
+                                    "Math.max(...[...document.querySelectorAll('tbody tr')].map(row => row.offsetHeight))")
+                            .getAsInt())
+                    .isLessThan(45);
+        }
+    }
+
+    /** The last column has the numbers of the rules that shadow the last rule. */
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            textBlock =
+                    """
+                    ['allow', 'all']; ['deny', {user = 'a'}, 'publish', ['x']] | 1
+                    ['deny', 'all']; ['allow', 'all'] | 1
+                    ['deny', 'all']; ['deny', 'all', 'connect'] |
+                    ['allow', {user = 'a'}]; ['deny', 'all'] |
+                    ['allow', 'all', 'pubsub']; ['deny', {user = 'a'}] |
+                    ['allow', 'all', 'publish']; ['allow', 'all', 'subscribe', ['a/#']]; ['deny', 'all', 'pubsub', ['a/+']] | 1,2
+                    ['allow', 'all', 'publish', ['a/+']]; ['deny', 'all', 'publish', ['a/#']] |
+                    ['allow', 'all', 'publish', ['a/#']]; ['deny', 'all', 'publish', ['a', 'b']] |
+                    ['allow', 'all', 'publish', ['#']]; ['deny', 'all', 'publish', ['$SYS/#']] |
+                    ['allow', 'all', 'publish', ['#']]; ['deny', 'all', 'publish'] |
+                    ['deny', 'all', 'subscribe', [{eq = '#'}]]; ['allow', 'all', 'subscribe', ['#']] |
+                    ['allow', 'all', 'subscribe', [{eq = 'a/#'}]]; ['deny', 'all', 'subscribe', [{eq = 'a/#'}]] |
+                    ['deny', 'all', 'publish', ['a/+']]; ['allow', 'all', 'publish', ['a/%c']] | 1
+                    ['allow', 'all', 'publish', ['a/+']]; ['deny', 'all', 'publish', ['a/%c']] |
+                    ['allow', 'all', 'publish', ['a/%c']]; ['allow', 'all', 'publish', ['a/b']] |
+                    ['allow', {ipaddr = '10.0.0.0/8'}]; ['deny', {ipaddr = '10.1.0.0/16', user = 'a'}] | 1
+                    ['allow', {ipaddr = '10.1.0.0/16'}]; ['deny', {ipaddr = '10.0.0.0/8'}] |
+                    ['allow', {ipaddr = 'fd00::/8'}]; ['deny', {ipaddr = 'fd12::1'}] | 1
+                    ['allow', {user = 'a', password = '***'}]; ['allow', {user = 'a', password = '***'}] |
+                    ['allow', {attr.role = ['x', 'y']}]; ['deny', {attr = {role = 'x'}}, {name = 'n'}] | 1
+                    ['allow', {usr = 'a'}]; ['deny', {usr = 'a'}] |
+                    ['allow', 'all'; ['deny', 'all'] |
+                    """)
+    void onlyARuleThatCanNeverMatchIsShadowed(String rules, String numbers) throws Exception {
+        assertThat(browser.evaluate("import('/dashboard/acl.js').then(acl => acl.shadows("
+                                + GSON.toJson(rules.split("; ")) + ".map(acl.parse)).at(-1).join())")
+                        .getAsString())
+                .isEqualTo(numbers == null ? "" : numbers);
+    }
+
+    private static String translated(String text) throws Exception {
+        return browser.evaluate(
+                        """
+                        import('/dashboard/matcher.js').then(({matcher}) => matcher(
+                            {'Node {0} failed: {1}': '{1} @{0}', 'Node {0} failed: disk full': 'DISK @{0}', 'timed out': 'LATE', 'down': 'DOWN'},
+                            (text, values) => text.replace(/\\{(\\d)}/g, (all, place) => values[place]))(%s))"""
+                                .formatted(GSON.toJson(text)))
+                .getAsString();
+    }
+
+    @Test
+    void serverMessagesAreMatchedAgainstTemplates() throws Exception {
+        assertThat(translated("Node 2 failed: Node 3 failed: timed out")).isEqualTo("LATE @3 @2");
+        assertThat(translated("Node 2 failed: disk full")).isEqualTo("DISK @2");
+        assertThat(translated("Node down failed: {0} $& is new")).isEqualTo("{0} $& is new @down");
+        assertThat(translated("a.toml:3: key: timed out")).isEqualTo("a.toml:3: key: LATE");
+        assertThat(translated("Node 1 failed: ".repeat(100))).contains("Node 1 failed");
+    }
+
+    @Test
+    void aLanguageIsLoadedOnlyWhenItIsChosen() throws Exception {
+        String files = "performance.getEntriesByType('resource').filter(each => each.name.includes('/lang/')).length";
+        assertThat(go("rules").evaluate(files).getAsInt()).isZero();
+        try {
+            browser.click("//nav//option[@value='zh']")
+                    .awaitText("由模型翻译")
+                    .type(input("clientid"), "pump")
+                    .type(input("topic"), "a" + Browser.ENTER)
+                    .awaitText("rmqtt-acl 的规则");
+            assertThat(browser.evaluate(files).getAsInt()).isOne();
+        } finally {
+            browser.evaluate("localStorage.clear()");
+        }
+    }
+}

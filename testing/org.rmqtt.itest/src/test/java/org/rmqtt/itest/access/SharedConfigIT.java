@@ -1,0 +1,273 @@
+package org.rmqtt.itest.access;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.access.Logins.ADMINISTRATIVE_ACTION;
+import static org.rmqtt.itest.access.Logins.BAD_CREDENTIALS;
+import static org.rmqtt.itest.access.Logins.BANNED;
+import static org.rmqtt.itest.access.Logins.NOT_AUTHORIZED;
+import static org.rmqtt.itest.access.Logins.code;
+import static org.rmqtt.itest.access.Logins.connect;
+import static org.rmqtt.itest.access.Logins.json;
+import static org.rmqtt.test.support.Await.until;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Browser;
+import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Console;
+import org.rmqtt.itest.fixture.Peer;
+
+/** One configuration for the nodes of a Raft cluster. A node that is launched again has its original {@code rmqtt.toml}. */
+@Tag("long")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class SharedConfigIT {
+    private static final String BRIDGE = "/bridges/rmqtt-bridge-egress-mqtt/far";
+    private static final String SYS = "rmqtt-sys-topic";
+
+    @TempDir
+    static Path directory;
+
+    private static ClusterNodes nodes;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new ClusterNodes(directory, 3)
+                .withoutFailureDetection()
+                .brokerKey("listener.tcp.external.session_takeover", "'refuse'")
+                .brokerKey(
+                        "plugins.default_startups",
+                        "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-auth-file', 'rmqtt-bridge-egress-mqtt']");
+        String bridge = "[[bridges]]\nenable = true\nname = 'far'\nserver = '127.0.0.1:" + BrokerProcess.freePort()
+                + "'\n[[bridges.entries]]\nlocal.topic_filter = 'up/#'\n";
+        for (int node = 1; node <= 3; node++) {
+            Files.createDirectories(file(node, SYS).getParent());
+            Files.writeString(file(node, "rmqtt-bridge-egress-mqtt"), bridge);
+        }
+        nodes.startAll();
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
+
+    @BeforeEach
+    void reset() throws Exception {
+        change(api(1), "PUT", "/plugins/all/" + SYS + "/unload", null);
+        change(api(1), "PUT", "/plugins/all/rmqtt-acl/load", null);
+        assertThat(api(1).call("PUT", "/acl", "{\"rules\": [\"['allow', 'all']\"]}")
+                        .status())
+                .isEqualTo(200);
+    }
+
+    private static Path file(int node, String plugin) {
+        return directory.resolve("node" + node + "/config/plugins/" + plugin + ".toml");
+    }
+
+    private Api api(int node) {
+        return new Api(nodes.node(node));
+    }
+
+    /** Gives the version. */
+    private static long change(Api api, String method, String path, String body)
+            throws IOException, InterruptedException {
+        Api.Answer answer = api.call(method, path, body == null ? null : json(body));
+        assertThat(answer.text()).contains("\"version\"");
+        return answer.object().get("version").getAsLong();
+    }
+
+    private int publish(int node, String topic) throws IOException {
+        try (Peer peer = Peer.of(5, "publisher").connect(nodes.port(node))) {
+            return peer.publish(topic, 1, "x");
+        }
+    }
+
+    private static String alarms(Api.Answer answer) {
+        return answer.object().get("now").toString();
+    }
+
+    /** Runs last, because it sets a token and leaves a node down. */
+    @Test
+    @Order(Integer.MAX_VALUE)
+    void aNodeThatWasDownHasAllChangesBeforeItAcceptsAClient() throws Exception {
+        Api api = api(1);
+        change(api, "PUT", "/users", "{'username': 'bob', 'password': 'pw'}");
+        change(api, "PUT", BRIDGE + "/pause", null);
+        assertThat(code(nodes.node(3), "bob", "pw")).isZero();
+        nodes.node(3).terminate();
+
+        change(api, "DELETE", "/users?username=bob", null);
+        change(api, "PUT", "/users", "{'username': 'ada', 'password': 'pw'}");
+        change(api, "PUT", "/plugins/all/rmqtt-acl/config", "{'disconnect_if_pub_rejected': false}");
+        assertThat(api.call(
+                                "PUT",
+                                "/acl",
+                                "{\"rules\": [\"['deny', 'all', 'publish', ['valve/#']]\", \"['allow', 'all']\"]}")
+                        .text())
+                .contains("\"version\"");
+        change(api, "PUT", BRIDGE + "/resume", null);
+        change(api, "PUT", "/plugins/all/" + SYS + "/load", null);
+        change(api, "PUT", "/plugins/all/rmqtt-web-hook/config", "{'hmac_secret': 'hush-hook'}");
+        change(api, "PUT", "/plugins/all/rmqtt-http-api/config", "{'http_bearer_token': 'hush-main'}");
+        Api main = new Api(nodes.node(1), "Authorization", "Bearer hush-main");
+        String token = main.post("/tokens", json("{'name': 'ci', 'scope': 'administer', 'duration': '1h'}"))
+                .object()
+                .get("token")
+                .getAsString();
+
+        for (int restarts = 0; restarts < 2; restarts++) {
+            nodes.launch(3);
+            nodes.awaitUp(3);
+            assertThat(List.of(
+                            code(nodes.node(3), "bob", "pw"), code(nodes.node(3), "ada", "pw"), publish(3, "valve/1")))
+                    .containsExactly(BAD_CREDENTIALS, 0, NOT_AUTHORIZED);
+            Api third = new Api(nodes.node(3), "Authorization", "Bearer " + token);
+            assertThat(api(3).get("/users").status()).isEqualTo(401);
+            assertThat(third.get("/plugins/3/" + SYS).text()).contains("ACTIVE");
+            assertThat(third.get("/plugins/3/rmqtt-bridge-egress-mqtt/config").text())
+                    .contains("paused\":false");
+            assertThat(third.get("/plugins/3/rmqtt-web-hook/config").text()).contains("\"hmac_secret\":\"***\"");
+            assertThat(third.get("/config/history").text())
+                    .contains("users/bob", "plugins/" + SYS, "tokens/ci#", "\"author\":\"http_bearer_token\"")
+                    .doesNotContain("hush", "$2");
+            assertThat(nodes.node(3).output() + nodes.node(1).output()).doesNotContain("hush", token);
+            nodes.node(3).terminate();
+        }
+        assertThat(file(3, "rmqtt-web-hook")).doesNotExist();
+    }
+
+    @Test
+    void eachWayOfChangingHasAnAuthorAndARollback() throws Exception {
+        change(api(1), "PUT", "/plugins/all/" + SYS + "/load", null);
+        String config = "/plugins/3/" + SYS + "/config";
+        long first = change(api(1), "PUT", "/plugins/all/" + SYS + "/config", "{'publish_interval': '11s'}");
+        assertThat(file(3, SYS)).content().contains("11s");
+
+        assertThat(nodes.node(2)
+                        .command("", "shell", "--data-dir", "data", "config", "set", SYS, "publish_interval", "12s"))
+                .contains("committed version " + (first + 1));
+        api(3).await(config, answer -> answer.text().contains("12s"));
+
+        Console console = Console.of(nodes.node(1));
+        until("the console is open", () -> console.get("/bundles.json").statusCode() == 200);
+        api(1).await("/plugins/1/" + SYS + "/config", answer -> answer.text().contains("12s"));
+        console.configure("org.rmqtt.sys.topic", "publish_interval", "13s");
+        api(3).await(config, answer -> answer.text().contains("13s"));
+        assertThat(nodes.node(3).command("", "shell", "--data-dir", "data", "config", "history"))
+                .containsSubsequence("admin (console)", "12s", "13s", "(shell)", "11s", "12s", "(API)");
+
+        assertThat(api(3).post("/config/history/" + first + "/rollback", null))
+                .satisfies(answer -> assertThat(answer.status()).isEqualTo(409))
+                .satisfies(answer -> assertThat(answer.text()).contains("roll that back first"));
+        assertThat(api(3).post("/config/history/99/rollback", null).status()).isEqualTo(404);
+        assertThat(api(3).call("PUT", "/plugins/all/" + SYS + "/config", json("{'publish_interval': 'often'}"))
+                        .status())
+                .isEqualTo(400);
+        for (long version = first + 2; version >= first; version--) {
+            change(api(3), "POST", "/config/history/" + version + "/rollback", null);
+        }
+        assertThat(api(3).get("/plugins/1/" + SYS + "/config").text()).doesNotContain("publish_interval");
+        assertThat(file(2, SYS)).content().doesNotContain("publish_interval");
+
+        change(api(1), "PUT", "/plugins/all/rmqtt-acl/unload", null);
+        api(1).await("/alarms", answer -> alarms(answer).contains("rmqtt-acl is stopped"));
+    }
+
+    @Test
+    void anEditByHandWinsOnItsNodeAndRaisesAnAlarm() throws Exception {
+        String rules = "{\"rules\": [\"['deny', 'all', 'publish', ['valve/#']]\", \"['allow', 'all']\"]}";
+        api(1).call("PUT", "/acl", rules);
+        nodes.node(2).secure("rmqtt-acl", "rules = [['allow', 'all']]");
+        api(1).await("/alarms", answer -> alarms(answer).contains("differs from node 2: settings/rmqtt-acl/rules\""));
+        assertThat(publish(2, "valve/1")).isNotEqualTo(NOT_AUTHORIZED);
+
+        api(1).call("PUT", "/acl", rules);
+        api(1).await("/alarms", answer -> !alarms(answer).contains("differs"));
+        assertThat(file(2, "rmqtt-acl")).content().contains("valve/#");
+    }
+
+    @Test
+    void theDashboardChangesAllNodesAndRollsBack() throws Exception {
+        try (Browser browser = new Browser(
+                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"), directory.resolve("driver.log"))) {
+            browser.open("http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#plugins")
+                    .click("//tr[@data-key='" + SYS + "']//button[.='Start']")
+                    .click("//dialog//button[.='Start']");
+            api(3).await("/plugins/3/" + SYS, answer -> answer.text().contains("ACTIVE"));
+            browser.await("!document.querySelector('dialog')")
+                    .click("//nav//a[.='Configuration history']")
+                    .awaitText("plugins/" + SYS)
+                    .picture("history")
+                    .click("//button[.='Roll back']")
+                    .click("//dialog//button[.='Roll back']");
+            api(3).await("/plugins/3/" + SYS, answer -> answer.text().contains("STOPPED"));
+            browser.await("!document.querySelector('dialog')")
+                    .click("//nav//a[.='Configuration']")
+                    .awaitText("plugins.default_startups")
+                    .picture("configuration");
+        }
+    }
+
+    @Test
+    void aSessionKeepsItsOwnerOnAnotherNode() throws Exception {
+        for (String user : List.of("ada", "bob")) {
+            change(api(1), "PUT", "/users", "{'username': '" + user + "', 'password': 'pw'}");
+        }
+
+        try (Peer ada = Peer.of(5, "device").credentials("ada", "pw").resume().connect(nodes.port(1))) {
+
+            assertThat(code(nodes.port(2), Peer.of(5, "device").credentials("bob", "pw")))
+                    .isEqualTo(NOT_AUTHORIZED);
+            ada.ping();
+        }
+        for (String user : List.of("ada", "bob")) {
+            change(api(1), "DELETE", "/users?username=" + user, null);
+        }
+    }
+
+    @Test
+    void bansReachANodeThatWasDown() throws Exception {
+
+        Api api = new Api(nodes.node(1));
+        assertThat(api.call("PUT", "/users", json("{'username': 'eve', 'password': 'pw'}"))
+                        .text())
+                .doesNotContain("error");
+        try (Peer eve = connect(nodes.node(3), "e", "eve", "pw")) {
+            api.await("/clients/e", answer -> answer.status() == 200);
+            assertThat(api.post("/acl/check", json("{'clientid': 'e', 'action': 'publish', 'topic': 't'}"))
+                            .text())
+                    .contains(json("'session':true,'node_id':3"));
+            BansIT.ban(api, "username", "eve", "forever");
+            assertThat(eve.closedWith()).isEqualTo(ADMINISTRATIVE_ACTION);
+        }
+        nodes.kill(3);
+        assertThat(new Api(nodes.node(2))
+                        .call("DELETE", "/bans?kind=username&value=eve", null)
+                        .status())
+                .isEqualTo(200);
+        BansIT.ban(api, "clientid", "later", "1h");
+        nodes.launch(3);
+        nodes.awaitUp(3);
+        for (int node : List.of(3, 2, 1)) {
+            new Api(nodes.node(node))
+                    .await(
+                            "/bans",
+                            answer -> answer.text().contains("later")
+                                    && !answer.text().contains("eve"));
+            assertThat(code(nodes.port(node), Peer.of(5, "later"))).isEqualTo(BANNED);
+        }
+    }
+}

@@ -1,0 +1,283 @@
+package org.rmqtt.itest.arch;
+
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.rmqtt.test.support.SourceTree;
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
+import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.jar.JarFile;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.itest.fixture.BrokerProcess;
+
+/** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
+class ArchitectureIT {
+    /** The main classes of every module. */
+    private static final JavaClasses ALL = importModules();
+
+    /** The core without its one adapter package. */
+    private static final DescribedPredicate<JavaClass> SIMULATED =
+            resideInAPackage("org.rmqtt.core..").and(resideOutsideOfPackage("org.rmqtt.core.loop.."));
+
+    /** Each pattern matches {@code Class.member}, with the class that is accessed or one of its supertypes. */
+    private static final Pattern CLOCKS = anyOf(
+            "System.(nanoTime|currentTimeMillis)",
+            "(Temporal|MonthDay).now",
+            "InstantSource.(system|tick).*",
+            "Calendar.getInstance",
+            "Date.<init>\\(\\)");
+
+    private static final Pattern THREADS = anyOf(
+            "Thread.(<init>|start|sleep|join)",
+            "(Executors|ThreadPoolExecutor|ForkJoinPool|ForkJoinTask|LockSupport|Timer)\\..*",
+            "TimeUnit.(sleep|timedJoin|timedWait)",
+            "CompletableFuture.(orTimeout|completeOnTimeout|delayedExecutor)");
+
+    private static final Pattern BLOCKING = anyOf(
+            "Future.(get|join)",
+            "(CountDownLatch|CyclicBarrier|Phaser|Exchanger|Condition)\\..*",
+            "Semaphore.acquire.*",
+            "BlockingQueue.(take|put)",
+            "ExecutorService.(awaitTermination|invokeAll|invokeAny)",
+            "Object.wait\\((long(,int)?)?\\)");
+
+    private static final Pattern UNSEEDED = anyOf(
+            "(ThreadLocalRandom|SecureRandom)\\..*",
+            "(Random|SplittableRandom).<init>\\(\\)",
+            "RandomGenerator.(getDefault|of)",
+            "UUID.randomUUID",
+            "(Math|StrictMath).random",
+            "Collections.shuffle\\(List\\)");
+
+    private static JavaClasses importModules() {
+                    return new ClassFileImporter()
+                    .importPaths(SourceTree.modules().stream().map(module -> module.resolve("target/classes/org/rmqtt"))
+                            .filter(Files::isDirectory)
+                            .toList());
+    }
+
+    /** The parameter list is optional in a pattern. */
+    private static Pattern anyOf(String... members) {
+        return Pattern.compile("(" + String.join("|", members) + ")(\\(.*\\))?");
+    }
+
+    @Test
+    void everyModuleWithCodeIsChecked() throws IOException {
+                    assertThat(SourceTree.modules().stream().filter(module -> Files.isDirectory(module.resolve("src/main/java/org/rmqtt"))))
+                    .isNotEmpty()
+                    .allSatisfy(module -> assertThat(module.resolve("target/classes/org/rmqtt"))
+                            .isDirectory());
+    }
+
+    @Test
+    void packagesAreFreeOfCycles() {
+        slices().matching("org.rmqtt.(**)").should().beFreeOfCycles().check(ALL);
+    }
+
+    /** The simulator replays a seed only if all of these come from the injected {@code Environment}. */
+    @Test
+    void theCoreHasNoClocksThreadsBlockingOrRandomnessOfItsOwn() {
+        noClasses()
+                .that(SIMULATED)
+                .and()
+                // its seed is a system property in a simulation
+                .doNotHaveSimpleName("LevelBits")
+                .should()
+                .accessTargetWhere(describe("it bypasses the Environment", ArchitectureIT::bypassesTheEnvironment))
+                .check(ALL);
+    }
+
+    @Test
+    void theRuleAgainstBypassingTheEnvironmentFindsEachKind() {
+        JavaClass sample = new ClassFileImporter().importClass(Nondeterministic.class);
+
+        assertThat(sample.getMethods()).isNotEmpty().allSatisfy(method -> assertThat(
+                        method.getAccessesFromSelf().stream().anyMatch(ArchitectureIT::bypassesTheEnvironment))
+                .as(method.getName())
+                .isEqualTo(!method.getName().equals("allowed")));
+    }
+
+    private static boolean bypassesTheEnvironment(JavaAccess<?> access) {
+        JavaClass owner = access.getTargetOwner();
+        String parameters = access.getTarget() instanceof CodeUnitAccessTarget unit
+                ? unit.getRawParameterTypes().stream()
+                        .map(JavaClass::getSimpleName)
+                        .collect(joining(",", "(", ")"))
+                : "";
+        return Stream.of(List.of(owner), owner.getAllRawSuperclasses(), owner.getAllRawInterfaces())
+                .flatMap(Collection::stream)
+                .filter(type -> type.getPackageName().startsWith("java."))
+                .map(type -> type.getSimpleName() + "." + access.getName() + parameters)
+                .anyMatch(member -> Stream.of(CLOCKS, THREADS, BLOCKING, UNSEEDED)
+                        .anyMatch(forbidden -> forbidden.matcher(member).matches()));
+    }
+
+    @Test
+    void onlyCompositionRootsUseTheSystemEnvironment() {
+        noClasses()
+                .that(SIMULATED)
+                .and()
+                .haveNameNotMatching(".*\\.(BrokerComponent|PlainBroker|HookRegistrar)(\\$.*)?")
+                .should()
+                .dependOnClassesThat()
+                .haveFullyQualifiedName("org.rmqtt.core.loop.SystemEnvironment")
+                .check(ALL);
+    }
+
+    /** An inbox works without a cluster, and replication without sessions. Other bundles embed {@code topic}. */
+    @ParameterizedTest
+    @CsvSource({
+        "env, env",
+        "topic, topic",
+        "journal, env|journal|wire",
+        "inbox, env|journal|wire|memory|metrics|routing|delivery|inbox",
+        "replication, env|journal|wire|memory|state|log|inbox|replication"
+    })
+    void packagesDependOnLowerOnesOnly(String name, String allowed) {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.core." + name)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.rmqtt\\.core\\.(?!(" + allowed + ")\\.).*")
+                .check(ALL);
+    }
+
+    @Test
+    void theCoreUsesNettyForItsLoopsOnly() {
+        noClasses()
+                .that(SIMULATED)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.netty..")
+                .check(ALL);
+    }
+
+    @Test
+    void theStateMachineReadsNoClockAndDoesNoInput() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.core.state..")
+                .should()
+                .callMethod(System.class, "currentTimeMillis")
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .check(ALL);
+        // images are written and read beside the state; what applies commands knows of no stream and no thread
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.core.state..")
+                .and()
+                .haveNameNotMatching(
+                        ".*\\.(StateImage|StateReader|StateData|BrokerState|CommandCodec|CopyCounts|Subscribe(Reader|Writer))")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("java.io..", "java.nio..", "java.util.concurrent..")
+                .check(ALL);
+    }
+
+    /** From Java 25 on it has a single thread on two processors, and any plug-in may block that. */
+    @Test
+    void nothingWaitsForTheCommonPool() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("org.rmqtt.bench..", "org.rmqtt.framework.test..")
+                .should()
+                .callMethodWhere(describe("the common pool does the work", ArchitectureIT::usesTheCommonPool))
+                .check(ALL);
+    }
+
+    private static boolean usesTheCommonPool(JavaMethodCall call) {
+        String name = call.getName();
+        return name.matches("commonPool|parallel|parallelStream")
+                || call.getTargetOwner().isAssignableTo(CompletionStage.class)
+                        && name.matches(".*Async|delayedExecutor")
+                        && call.getTarget().getRawParameterTypes().stream()
+                                .noneMatch(type -> type.isEquivalentTo(Executor.class));
+    }
+
+    @Test
+    void theConfigurationBundleDependsOnTheApiOnly() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.config..")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|config)\\.).*")
+                .check(ALL);
+    }
+
+    /** Constants are inlined, so the class files are searched: no string begins with the name of a plug-in or with its PID. */
+    @Test
+    void theConfigurationBundleNamesNoPlugIn() throws IOException {
+        List<String> plugins = new ArrayList<>();
+                    for (Path bnd : SourceTree.modules().stream().map(module -> module.resolve("bnd.bnd"))
+                    .filter(Files::exists)
+                    .toList()) {
+                Files.readAllLines(bnd).stream()
+                        .filter(line -> line.startsWith("RMQTT-Plugin:"))
+                        .forEach(line -> plugins.addAll(
+                                List.of(line.split(":")[1].strip().split("\\s*,\\s*"))));
+            }
+        assertThat(plugins).contains("rmqtt-acl", "rmqtt-bridge-ingress-mqtt");
+        Pattern named = Pattern.compile(plugins.stream()
+                .flatMap(plugin -> Stream.of(plugin, KeyCatalog.pid(plugin)))
+                .map(Pattern::quote)
+                // a string constant is the tag 1 and two bytes of length
+                .collect(joining("|", "(?s)\\x01..(", ")")));
+        try (JarFile jar = new JarFile(BrokerProcess.bundle("org.rmqtt.config").toFile())) {
+            assertThat(jar.stream().filter(entry -> entry.getName().endsWith(".class")))
+                    .isNotEmpty()
+                    .allSatisfy(entry -> {
+                        assertThat(entry.getName()).startsWith("org/rmqtt/config/");
+                        String bytes = new String(jar.getInputStream(entry).readAllBytes(), ISO_8859_1);
+                        assertThat(named.matcher(bytes).results().map(found -> found.group(1)))
+                                .as(entry.getName())
+                                .isEmpty();
+                    });
+        }
+    }
+
+    @Test
+    void transportAndCoreMeetInTheApiOnly() {
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.transport..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.rmqtt.core..")
+                .check(ALL);
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt.core..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("org.rmqtt.transport..")
+                .check(ALL);
+    }
+}

@@ -1,0 +1,110 @@
+package org.rmqtt.itest.arch;
+
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.rmqtt.test.support.SourceTree;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.properties.HasAnnotations;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.platform.commons.annotation.Testable;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Tools;
+
+/** Rules for the tests themselves, so that {@code .ci/run} is repeatable and covers what the docs say it covers. */
+class GateIT {
+    private static JavaClasses tests;
+
+    @BeforeAll
+    static void importTests() throws IOException {
+                    tests = new ClassFileImporter()
+                    .importPaths(SourceTree.modules().stream().map(module -> module.resolve("target/test-classes"))
+                            .filter(Files::isDirectory)
+                            .toList());
+    }
+
+    @Test
+    void testsDrawNoSeedsOfTheirOwn() {
+        noClasses()
+                .should()
+                .callConstructor(Random.class)
+                .orShould()
+                .callConstructor(SplittableRandom.class)
+                .orShould()
+                .callMethod(Math.class, "random")
+                .orShould()
+                .callMethod(Collections.class, "shuffle", List.class)
+                .because("the same commit must give the same result: use Seeds")
+                .check(tests);
+    }
+
+    @Test
+    void eachTestThatIsCitedForAnInvariantHasACaseOutsideTheSoakGroup() throws IOException {
+        String page = Files.readString(BrokerProcess.root().resolve("docs/cluster-internals.md"));
+        List<String> cited = Pattern.compile("`(\\w+(?:IT|Test))`")
+                .matcher(page)
+                .results()
+                .map(match -> match.group(1))
+                .toList();
+
+        assertThat(cited)
+                .isNotEmpty()
+                .isSubsetOf(tests.stream()
+                        .filter(GateIT::runsInTheGate)
+                        .map(JavaClass::getSimpleName)
+                        .toList());
+    }
+
+    private static boolean runsInTheGate(JavaClass type) {
+        return !isSoak(type)
+                && type.getMethods().stream()
+                        .anyMatch(method -> method.isMetaAnnotatedWith(Testable.class) && !isSoak(method));
+    }
+
+    private static boolean isSoak(HasAnnotations<?> element) {
+        return element.tryGetAnnotationOfType(Tag.class)
+                .filter(tag -> tag.value().equals("soak"))
+                .isPresent();
+    }
+
+    /** So that {@code ./mvnw verify} needs only a JDK, and its result does not depend on what else is installed. */
+    @Test
+    void onlyTaggedTestsRunOtherPrograms() {
+        List<String> startOnlyJava = List.of("EmbeddedIT", "FolderLockTest", "LoadLockTest");
+        Set<String> starters = tests.stream()
+                .filter(type -> !List.of("BrokerProcess", "ClusterNodes").contains(type.getSimpleName()))
+                .filter(type -> uses(type, Set.of(ProcessBuilder.class.getName(), Tools.class.getName())))
+                .map(JavaClass::getName)
+                .collect(Collectors.toSet());
+
+        assertThat(tests.stream()
+                        .filter(type -> type.getName().matches("[^$]*(IT|Test)") && !type.isAnnotatedWith(Tag.class))
+                        .filter(type -> starters.contains(type.getName())
+                                || uses(type, starters)
+                                || type.getMethodCallsFromSelf().stream().anyMatch(call -> call.getTarget()
+                                        .getFullName()
+                                        .matches(".*\\.fixture\\..*\\.(signal|script|by|smallDisk)\\(.*")))
+                        .map(JavaClass::getSimpleName))
+                .containsExactlyInAnyOrderElementsOf(startOnlyJava);
+    }
+
+    private static boolean uses(JavaClass type, Set<String> classNames) {
+        return type.getAccessesFromSelf().stream()
+                .anyMatch(access -> classNames.contains(access.getTargetOwner().getName()));
+    }
+}
