@@ -9,11 +9,11 @@ import java.util.stream.Collectors;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.session.RewrittenFilters;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.InnerIds;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InnerIds;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.Subscription;
 import org.rmqtt.wire.DemandProto;
 import org.rmqtt.wire.PresenceProto;
 

@@ -9,8 +9,8 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.peer.PeerHub;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -16,9 +16,9 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 
 /**
  * What the parts of this package use of their node.

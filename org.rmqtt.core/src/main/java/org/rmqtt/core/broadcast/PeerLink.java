@@ -29,9 +29,9 @@ import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.InnerIds;
 
 /**
  * The queue for one other node: a persistent session that subscribes to what that node wants. So a publisher is acknowledged when that

@@ -8,7 +8,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.peer.QueuedMessages;
 import org.rmqtt.core.session.SessionContent;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.OwedRetainedProto;
 import org.rmqtt.wire.QueuedProto;
 import org.rmqtt.wire.SessionPartProto;

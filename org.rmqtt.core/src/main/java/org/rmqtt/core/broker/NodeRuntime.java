@@ -51,7 +51,7 @@ import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
-import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.state.ClientRecord;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.topic.DirectTopics;
 

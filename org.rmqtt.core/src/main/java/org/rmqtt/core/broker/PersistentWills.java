@@ -5,7 +5,7 @@ import org.rmqtt.core.journal.Passage;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.session.SessionWills;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.Obligation;
 
 /** Publishes the wills of a session so that what the journal has of one gives way to the records of those who get it. */
 record PersistentWills(SessionWills wills, PersistentClients clients, Passage passage) implements WillPublisher {

@@ -7,7 +7,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Map;
 import org.rmqtt.api.connection.ClientCertificate;
 import org.rmqtt.api.security.ClientInfo;
-import org.rmqtt.core.state.Claimant;
+import org.rmqtt.state.Claimant;
 
 /** Derives the {@link Claimant} of an authenticated client. */
 final class Claimants {

@@ -34,7 +34,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionConnection;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

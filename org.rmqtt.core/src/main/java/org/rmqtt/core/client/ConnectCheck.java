@@ -6,7 +6,7 @@ import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Property;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** What a CONNECT may ask for under the policy of its listener. Pure. */
 final class ConnectCheck {

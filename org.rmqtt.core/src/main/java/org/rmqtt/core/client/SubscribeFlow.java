@@ -27,8 +27,8 @@ import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,8 +15,8 @@ import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.RetainedReplay;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 import org.rmqtt.core.topic.DirectTopics;
 
 /** What subscribing does to a session, whoever asks for it: its client or an operator. On the session's loop but for the entries. */

@@ -6,8 +6,8 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.InnerIds;
 
 /** The memory for the filters of one command, while that is in flight. Confined to the session's loop. */
 final class SubscriptionReservation {

@@ -3,7 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.api.broker.ClusterView;
-import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.state.BrokerState;
 
 /** The status and the metrics of this node's membership. Any thread. */
 final class ClusterReport {

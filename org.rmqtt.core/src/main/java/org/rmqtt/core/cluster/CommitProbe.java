@@ -6,8 +6,8 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

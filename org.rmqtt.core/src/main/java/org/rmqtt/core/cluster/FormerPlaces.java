@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.core.peer.MovedClient;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
 
 /** Which nodes had the clients with copies when this node followed the shared state last. */
 final class FormerPlaces {

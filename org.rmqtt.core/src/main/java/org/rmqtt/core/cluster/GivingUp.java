@@ -7,11 +7,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateLog;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.CommandReply.Reason;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.CommandReply.Reason;
 
 /** Ends the sessions that wait for nodes which never come back, because an operator says so. Any thread. */
 public final class GivingUp {

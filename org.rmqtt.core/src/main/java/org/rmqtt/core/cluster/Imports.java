@@ -3,12 +3,12 @@ package org.rmqtt.core.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InnerIds;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.InnerIds;
+import org.rmqtt.state.Obligation;
 
 /** What a node owns in one log, said so that it can go into another. */
 final class Imports {

@@ -13,9 +13,9 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.peer.LaneSet;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

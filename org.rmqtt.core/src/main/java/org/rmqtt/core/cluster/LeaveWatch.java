@@ -3,12 +3,12 @@ package org.rmqtt.core.cluster;
 import java.util.List;
 import java.util.function.Supplier;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.Subscription;
 
 /**
  * Sees this node leave the cluster and keeps what stays with it. Everybody else goes on to hear of the state: sessions that

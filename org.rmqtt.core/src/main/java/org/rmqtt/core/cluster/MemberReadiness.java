@@ -3,7 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.StateLog;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

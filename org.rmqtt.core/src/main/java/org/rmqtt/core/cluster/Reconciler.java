@@ -10,9 +10,9 @@ import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /**
  * Tells the log again what it did not take while it had no leader: a client of this node that the shared state thinks is

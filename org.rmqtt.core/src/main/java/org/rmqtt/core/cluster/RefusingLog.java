@@ -2,8 +2,8 @@ package org.rmqtt.core.cluster;
 
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateLog;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 
 /** The log of a node that is to be a member of a cluster, but is not: it takes nothing. */
 final class RefusingLog implements StateLog {

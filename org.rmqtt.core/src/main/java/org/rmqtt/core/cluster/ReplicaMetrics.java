@@ -7,8 +7,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command.NodeRef;
 
 /**
  * How many persistent sessions of the cluster have too few copies.

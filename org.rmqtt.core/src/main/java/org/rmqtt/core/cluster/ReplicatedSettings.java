@@ -6,9 +6,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 
 /** The {@link SettingsLog} in the Raft log. */
 public final class ReplicatedSettings implements SettingsLog {

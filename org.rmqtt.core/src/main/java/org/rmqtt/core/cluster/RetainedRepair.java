@@ -17,7 +17,7 @@ import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedRepairProto;
 

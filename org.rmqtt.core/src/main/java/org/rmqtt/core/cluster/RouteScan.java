@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Predicate;
 import org.rmqtt.api.broker.RouteView;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
 
 /**
  * Looks for subscriptions in the shared state, some clients at a time, so that commands are applied in between however many

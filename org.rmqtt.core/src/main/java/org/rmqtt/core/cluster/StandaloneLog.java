@@ -14,12 +14,12 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.StateObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,10 +5,10 @@ import java.util.concurrent.CompletionStage;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.CommandReply.Reason;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.CommandReply.Reason;
 
 /** Ends the session of a client because an operator says so, on whatever node it is. Any thread. */
 public final class Termination {

@@ -13,10 +13,10 @@ import org.rmqtt.api.broker.RouteView;
 import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.Subscription;
 
 /** The shared state as operators see it. Read while nothing is applied. */
 public final class Views {

@@ -3,7 +3,7 @@ package org.rmqtt.core.delivery;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptProto;
 

@@ -2,7 +2,7 @@ package org.rmqtt.core.delivery;
 
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.routing.SharedGroup.Member;
-import org.rmqtt.core.state.Rendezvous;
+import org.rmqtt.state.Rendezvous;
 
 /**
  * Chooses the member of a shared group that gets a will, alike on every node whatever the strategy: a will that another

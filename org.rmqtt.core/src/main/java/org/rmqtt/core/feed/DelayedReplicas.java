@@ -15,8 +15,8 @@ import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.InnerIds;
 
 /**
  * Stores the {@code $delayed} messages of this node in a persistent inner session, which it connects to when there is one to store.

@@ -32,7 +32,7 @@ import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.session.FeedQueue;
-import org.rmqtt.core.state.BrokerState;
+import org.rmqtt.state.BrokerState;
 
 /** The connection to one queue of a feed: makes batches of what the session sends, and PUBACKs of acknowledgements. */
 final class FeedConnection extends InnerConnection {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.InnerIds;
 
 /**
  * A feed on one node. A node that is alone reads a queue of its own, the nodes of a cluster a common one: so two queues of

@@ -4,8 +4,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Subscription;
 
 /** One queue of a feed, which this node takes when no other one has it. Confined to the loop of {@link Feeds}. */
 final class Seat {

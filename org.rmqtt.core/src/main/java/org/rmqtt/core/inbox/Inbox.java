@@ -7,7 +7,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;

@@ -19,7 +19,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Payload;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;

@@ -8,7 +8,7 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.core.wire.WireEntries;
+import org.rmqtt.wire.codec.WireEntries;
 import org.rmqtt.wire.KeptPickProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReceivedProto;

@@ -10,7 +10,7 @@ import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Payload;
-import org.rmqtt.core.wire.WireEntries;
+import org.rmqtt.wire.codec.WireEntries;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptInheritedProto;

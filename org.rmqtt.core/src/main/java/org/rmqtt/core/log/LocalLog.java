@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,10 +4,10 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Histogram;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.CommandReply.Reason;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.CommandReply.Reason;
 
 /**
  * The log that everybody uses: it stays while the log behind it is exchanged. In between it is closed: what is submitted

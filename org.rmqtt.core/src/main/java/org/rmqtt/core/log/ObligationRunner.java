@@ -13,11 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.StateObserver;
 
 /**
  * Carries out the obligations of this node when they are due: publishes wills, lets sessions expire. A will is reported as

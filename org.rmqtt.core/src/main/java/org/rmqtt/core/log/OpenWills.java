@@ -13,7 +13,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.Obligation;
 
 /**
  * The wills that any node still has to publish, as far as this node has applied the log. A client that comes back waits for

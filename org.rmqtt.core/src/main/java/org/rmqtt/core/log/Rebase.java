@@ -1,8 +1,8 @@
 package org.rmqtt.core.log;
 
 import java.util.List;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /**
  * Commands that were made for one log, said again for another: the node has another incarnation there and the client

@@ -1,6 +1,6 @@
 package org.rmqtt.core.log;
 
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.CommandReply;
 
 /** Gets the reply to one command. It must be quick: it is called by the thread that applies. */
 @FunctionalInterface

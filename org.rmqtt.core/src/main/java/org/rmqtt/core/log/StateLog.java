@@ -1,6 +1,6 @@
 package org.rmqtt.core.log;
 
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /**
  * Brings commands into one order and has them applied to the {@code BrokerState}. Thread-safe; nothing blocks.

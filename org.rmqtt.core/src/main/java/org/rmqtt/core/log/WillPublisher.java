@@ -1,7 +1,7 @@
 package org.rmqtt.core.log;
 
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.Obligation;
 
 /** Publishes the wills of one client in their place among its other messages. */
 public interface WillPublisher {

@@ -12,7 +12,7 @@ import java.util.Map;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.BriefProto;
 import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.ItemProto;

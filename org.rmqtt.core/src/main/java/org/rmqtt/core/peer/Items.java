@@ -1,7 +1,7 @@
 package org.rmqtt.core.peer;
 
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;

@@ -10,7 +10,7 @@ import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 
 /**
  * The messages that one loop has sent to members of shared groups on other nodes, until those nodes say that the members are

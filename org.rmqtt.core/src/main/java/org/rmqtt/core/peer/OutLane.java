@@ -10,7 +10,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.FrameProto;
 
 /**

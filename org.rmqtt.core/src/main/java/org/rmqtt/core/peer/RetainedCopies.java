@@ -8,7 +8,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.RetainedOfferProto;
 import org.rmqtt.wire.RetainedProto;
 import org.slf4j.Logger;

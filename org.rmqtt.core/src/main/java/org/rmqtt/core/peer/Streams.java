@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAccumulator;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.broker.StreamView;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 
 /** Looks at the lanes of all loops from other threads: each loop adds its own to the sums of each node. */
 public final class Streams {

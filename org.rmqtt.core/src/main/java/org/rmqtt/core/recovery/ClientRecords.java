@@ -2,11 +2,11 @@ package org.rmqtt.core.recovery;
 
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.Ownership;
-import org.rmqtt.core.state.Subscription;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.Ownership;
+import org.rmqtt.state.Subscription;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.KeptClientProto;
 import org.rmqtt.wire.KeptProto;

@@ -10,11 +10,11 @@ import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.Subscription;
 import org.rmqtt.wire.KeptProto;
 
 /**

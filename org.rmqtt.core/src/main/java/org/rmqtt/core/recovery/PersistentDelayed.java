@@ -10,7 +10,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptProto;
 

@@ -6,7 +6,7 @@ import java.util.function.LongConsumer;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.retain.RetainedJournal;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptProto;
 
 /** Persists retained messages in the node's journal, unless a plug-in brings a store or the settings want none. Any thread. */

@@ -2,8 +2,8 @@ package org.rmqtt.core.recovery;
 
 import java.util.function.Consumer;
 import java.util.function.Predicate;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command.NodeRef;
 
 /** The shared state of a node that is alone, as {@link PersistentClients} needs it. Every method waits until it is done. */
 public interface StandaloneState {

@@ -1,6 +1,6 @@
 package org.rmqtt.core.replication;
 
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 
 /** What the backfills of one loop need from the rest of the cluster. Called on that loop. */

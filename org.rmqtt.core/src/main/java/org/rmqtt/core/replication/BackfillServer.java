@@ -9,7 +9,7 @@ import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.LoopJournal;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 
 /**

@@ -15,8 +15,8 @@ import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.CopyChangeProto;
 

@@ -15,11 +15,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.core.log.StateLog;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InboxPlace;
-import org.rmqtt.core.state.Rendezvous;
-import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.InboxPlace;
+import org.rmqtt.state.Rendezvous;
+import org.rmqtt.state.StateObserver;
 
 /**
  * Maintains the {@link ReplicaPolicy} for each inbox of which this node is the primary. It finds replicas that are missing, silent or

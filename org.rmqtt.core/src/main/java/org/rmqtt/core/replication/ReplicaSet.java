@@ -11,8 +11,8 @@ import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.InboxPlace;
 
 /**
  * The followers of an inbox, as its primary sees them. A position is committed when every node has synced it that the shared state

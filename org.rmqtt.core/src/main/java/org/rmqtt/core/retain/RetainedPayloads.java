@@ -10,7 +10,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.wire.WireEntries;
+import org.rmqtt.wire.codec.WireEntries;
 
 /**
  * Decides where the message of each slot is: in memory, in the journal, or both. Messages that are in both form a cache, from which the

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.wire.WireMessages;
+import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptProto;
 
 /**

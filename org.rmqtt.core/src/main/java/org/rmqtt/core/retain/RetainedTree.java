@@ -11,7 +11,7 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.core.topic.TopicTrie;
+import org.rmqtt.topic.tree.TopicTrie;
 
 /** The index of retained messages by topic, charged to the memory budget. Reads take no lock; the caller serializes writes. */
 final class RetainedTree {

@@ -4,8 +4,8 @@ import java.util.List;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
-import org.rmqtt.core.state.PackedFilter;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.PackedFilter;
+import org.rmqtt.state.Subscription;
 
 /** A subscription of a client of this node, where the publish path finds it. Alone for its filter it is all its routes. */
 public final class LocalSubscription implements FilterRoutes, LocalSubscribers {

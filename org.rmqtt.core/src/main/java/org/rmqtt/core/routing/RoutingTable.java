@@ -10,14 +10,14 @@ import java.util.function.Function;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.InnerIds;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.Subscription;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.InnerIds;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.Subscription;
 import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.core.topic.FilterTree;
+import org.rmqtt.topic.tree.FilterTree;
 
 /**
  * The read model of subscriptions: for a topic, the local subscribers, the other nodes and the shared groups. Written by

@@ -5,7 +5,7 @@ import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
-import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.state.ClientRecord;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {

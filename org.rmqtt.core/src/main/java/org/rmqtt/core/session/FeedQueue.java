@@ -6,7 +6,7 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**

@@ -18,7 +18,7 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**

@@ -1,6 +1,6 @@
 package org.rmqtt.core.session;
 
-import static org.rmqtt.core.state.Subscription.NOTE;
+import static org.rmqtt.state.Subscription.NOTE;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -15,7 +15,7 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.log.ReplyHandler;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 import org.rmqtt.core.topic.Levels;
 
 /**

@@ -2,8 +2,8 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.StateObserver;
 
 /**
  * Ends the sessions of this node that the shared state no longer knows here: nobody sends a kick, it follows from the

@@ -7,7 +7,7 @@ import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 
 /**
  * What all sessions use of the broker; each part may be used by any thread.

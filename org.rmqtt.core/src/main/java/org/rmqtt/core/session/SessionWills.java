@@ -10,7 +10,7 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.Obligation;
 import org.rmqtt.core.topic.DelayedTopic;
 
 /**

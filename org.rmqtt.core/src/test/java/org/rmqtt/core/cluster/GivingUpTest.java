@@ -9,12 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.StatesWithInboxes;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.StatesWithInboxes;
 
 /** Nodes 1 and 2 keep a session, and are gone; node 3 is there. */
 class GivingUpTest {

@@ -11,9 +11,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.StateObservers;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.StateObservers;
 
 /** An event that is not passed on does nothing by default, and no compiler says so. */
 class LeaveWatchTest {

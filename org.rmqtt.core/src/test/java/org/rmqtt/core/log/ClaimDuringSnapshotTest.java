@@ -17,10 +17,10 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.env.SeededEnvironment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandCodec;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandCodec;
+import org.rmqtt.state.CommandReply;
 
 /** A follower installs the leader's snapshot while a CONNECT waits for its claim. */
 class ClaimDuringSnapshotTest {

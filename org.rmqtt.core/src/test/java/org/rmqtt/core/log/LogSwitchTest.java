@@ -7,10 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.metrics.Histogram;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.CommandReply.Reason;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.CommandReply.Reason;
 
 class LogSwitchTest {
     private final List<Command> submitted = new ArrayList<>();

@@ -11,7 +11,7 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.core.state.Obligation;
+import org.rmqtt.state.Obligation;
 
 class OpenWillsTest {
     private static final Will WILL = new Will("t", new byte[5000], QoS.AT_MOST_ONCE, false, 0, MessageProperties.NONE);

@@ -18,11 +18,11 @@ import org.rmqtt.api.cluster.CommandLog;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.loop.SystemEnvironment;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandCodec;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandCodec;
+import org.rmqtt.state.CommandReply;
 
 class StateReplicaTest {
     private final StateReplica replica = new StateReplica(SystemEnvironment.INSTANCE);

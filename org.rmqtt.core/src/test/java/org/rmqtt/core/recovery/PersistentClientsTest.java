@@ -21,13 +21,13 @@ import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.Passage;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.Obligation;
-import org.rmqtt.core.state.StateObserver;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.Obligation;
+import org.rmqtt.state.StateObserver;
 
 /** What a node alone knows of its clients after a crash is what it knew at the last write. */
 class PersistentClientsTest {

@@ -10,12 +10,12 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.log.ReplyHandler;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
-import org.rmqtt.core.state.InboxPlace;
-import org.rmqtt.core.state.StatesWithInboxes;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.InboxPlace;
+import org.rmqtt.state.StatesWithInboxes;
 
 /** Which commands a keeper of copies gives; whether the promises hold with it is for the simulation. */
 class ReplicaPlacementTest {

@@ -10,7 +10,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.TestInboxes;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.CopyChangeProto;

@@ -7,10 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.NodeJournal;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.InboxPlace;
-import org.rmqtt.core.state.StatesWithInboxes;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.InboxPlace;
+import org.rmqtt.state.StatesWithInboxes;
 import org.rmqtt.wire.CopyChangeProto;
 
 class ReplicaStoreTest {

@@ -3,7 +3,7 @@ package org.rmqtt.mosquitto;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.bridge.settings.TopicLine;
+import org.rmqtt.bridge.mqtt.TopicLine;
 
 /** Converts one {@code connection} into a bridge of {@code rmqtt-bridge-egress-mqtt}, whose key {@code topics} covers both directions. */
 final class BridgeConversion {

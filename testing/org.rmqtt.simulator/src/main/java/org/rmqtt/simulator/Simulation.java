@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.Limits;

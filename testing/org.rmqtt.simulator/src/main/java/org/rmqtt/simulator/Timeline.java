@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;

@@ -13,7 +13,7 @@ import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
 import org.rmqtt.core.replication.ReplicaSnapshot;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopyRecordProto;
 

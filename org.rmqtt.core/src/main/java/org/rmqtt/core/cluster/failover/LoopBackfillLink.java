@@ -2,7 +2,7 @@ package org.rmqtt.core.cluster.failover;
 
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.replication.BackfillLink;
-import org.rmqtt.core.state.InboxPlace;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 
 /** Connects the backfills of one loop to the other nodes. */

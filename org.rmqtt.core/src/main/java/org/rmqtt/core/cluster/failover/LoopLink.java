@@ -7,8 +7,8 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.replication.ReplicaLink;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.CopiesProto;
 
 /** The way of one loop's copies to the other nodes. */

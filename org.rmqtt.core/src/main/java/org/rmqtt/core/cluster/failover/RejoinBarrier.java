@@ -7,7 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.peer.PeerHub;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ItemProto;
 

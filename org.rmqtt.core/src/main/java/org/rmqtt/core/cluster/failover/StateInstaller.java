@@ -9,10 +9,10 @@ import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.ClientRecord;
-import org.rmqtt.core.state.StateObserver;
-import org.rmqtt.core.state.StateObservers;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.StateObserver;
+import org.rmqtt.state.StateObservers;
 
 /**
  * Puts another state behind the running broker: builds its routing table beside the old one, gives every session its

@@ -20,11 +20,11 @@ enum ShippedPlugin {
     SPARKPLUG("org.rmqtt.sparkplug.SparkplugConfig"),
     SYS_TOPIC("org.rmqtt.sys.topic.SysTopic$Config"),
     WEB_HOOK("org.rmqtt.web.hook.WebHook$Config"),
-    BRIDGE_EGRESS_MQTT("org.rmqtt.bridge.settings.MqttKeys$Egress"),
-    BRIDGE_EGRESS_NATS("org.rmqtt.bridge.settings.NatsKeys$Egress"),
-    BRIDGE_EGRESS_REDUCTSTORE("org.rmqtt.bridge.settings.ReductKeys$Egress"),
-    BRIDGE_INGRESS_MQTT("org.rmqtt.bridge.settings.MqttKeys$Ingress"),
-    BRIDGE_INGRESS_NATS("org.rmqtt.bridge.settings.NatsKeys$Ingress");
+    BRIDGE_EGRESS_MQTT("org.rmqtt.bridge.mqtt.MqttKeys$Egress"),
+    BRIDGE_EGRESS_NATS("org.rmqtt.bridge.nats.NatsKeys$Egress"),
+    BRIDGE_EGRESS_REDUCTSTORE("org.rmqtt.bridge.reductstore.ReductKeys$Egress"),
+    BRIDGE_INGRESS_MQTT("org.rmqtt.bridge.mqtt.MqttKeys$Ingress"),
+    BRIDGE_INGRESS_NATS("org.rmqtt.bridge.nats.NatsKeys$Ingress");
 
     private final String settingsInterface;
 

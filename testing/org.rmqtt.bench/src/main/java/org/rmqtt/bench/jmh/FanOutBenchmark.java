@@ -31,9 +31,9 @@ import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandReply;
 
 /** Routing one message to the subscribers of its topic on one loop, up to the door of their sessions. */
 @State(Scope.Benchmark)

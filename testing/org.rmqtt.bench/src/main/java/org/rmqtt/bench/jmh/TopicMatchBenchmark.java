@@ -4,7 +4,7 @@ import org.openjdk.jmh.annotations.Benchmark;
 import org.openjdk.jmh.annotations.Param;
 import org.openjdk.jmh.annotations.Setup;
 import org.openjdk.jmh.infra.Blackhole;
-import org.rmqtt.core.topic.FilterTree;
+import org.rmqtt.topic.tree.FilterTree;
 
 /** Matching a topic name against a tree of filters, without any cache; each match finds three filters. */
 public class TopicMatchBenchmark extends MatchBenchmark {

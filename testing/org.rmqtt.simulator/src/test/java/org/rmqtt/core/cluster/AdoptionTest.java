@@ -6,8 +6,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /** What sessions get that find an adopter, and another one when that dies too. */
 class AdoptionTest {

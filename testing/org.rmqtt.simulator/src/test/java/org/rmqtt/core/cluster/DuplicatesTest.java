@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /** A session gets a QoS 2 message or a will once, although several nodes route it. */
 class DuplicatesTest {

@@ -13,10 +13,10 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.state.BrokerState;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
 
 /** What a process before this one has left in the journal of a node. */
 class EarlierProcessTest {

@@ -10,8 +10,8 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /** What sessions hold is on two nodes, and comes from any one of them. */
 class InboxCopiesTest {

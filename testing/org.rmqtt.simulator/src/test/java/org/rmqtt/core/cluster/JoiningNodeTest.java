@@ -13,8 +13,8 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.peer.PeerHub;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.simulator.kernel.SimExecutor;
 
 /** What happens to others while a node is on its way into the cluster. */

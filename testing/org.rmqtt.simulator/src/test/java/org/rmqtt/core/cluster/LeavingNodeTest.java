@@ -10,8 +10,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /** What becomes of sessions whose node leaves the cluster, by plan or because others think that it is dead. */
 class LeavingNodeTest {

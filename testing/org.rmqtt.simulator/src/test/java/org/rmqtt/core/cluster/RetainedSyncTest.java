@@ -13,7 +13,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command.NodeRef;
 
 /** What becomes of an old message of a store when its node joins others. */
 class RetainedSyncTest {

@@ -14,7 +14,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.SharedPick;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /** What members of a shared group have not got, when they or their nodes are gone; a publisher is on node 1. */
 class SharedMembersTest {

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.memory.StateBudget;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /** Every node holds the whole state, so the member with the least memory limits it. */
 class SmallestMemberTest {

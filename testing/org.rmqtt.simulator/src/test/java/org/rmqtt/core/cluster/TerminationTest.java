@@ -3,7 +3,7 @@ package org.rmqtt.core.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /** An operator ends the session of a client that is on another node. */
 class TerminationTest {

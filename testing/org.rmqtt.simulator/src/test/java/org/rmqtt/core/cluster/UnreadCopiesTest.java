@@ -12,8 +12,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptProto;
 

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.core.state.Command;
+import org.rmqtt.state.Command;
 
 /** A client that comes back waits for its will until every node has it that is to have it. */
 class WillOrderTest {

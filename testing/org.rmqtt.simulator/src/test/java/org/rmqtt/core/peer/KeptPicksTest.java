@@ -18,9 +18,9 @@ import org.rmqtt.core.cluster.TestScheduler;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.state.Command;
-import org.rmqtt.core.state.Command.NodeRef;
-import org.rmqtt.core.state.CommandReply;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
 import org.rmqtt.simulator.kernel.SimProcess;
 
 /** What becomes of messages whose member of a shared group was at a node that died, on three nodes with real lanes. */

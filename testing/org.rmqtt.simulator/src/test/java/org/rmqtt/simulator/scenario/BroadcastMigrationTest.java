@@ -17,7 +17,7 @@ import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.broadcast.BroadcastNode;
-import org.rmqtt.core.state.InnerIds;
+import org.rmqtt.state.InnerIds;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;

@@ -12,7 +12,6 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.KafkaKeys;
 
 /** rmqtt-bridge-egress-kafka: produces records. */
 @Component(

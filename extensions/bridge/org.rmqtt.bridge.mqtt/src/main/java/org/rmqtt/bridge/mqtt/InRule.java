@@ -9,7 +9,6 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Mapping;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.TopicLine;
 
 /** What an entry or a line of {@code topics} subscribes to there; {@code localQos} and {@code retain} are null for those of the message. */
 record InRule(

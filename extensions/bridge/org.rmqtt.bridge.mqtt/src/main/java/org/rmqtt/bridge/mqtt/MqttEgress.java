@@ -17,7 +17,6 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Trail;
-import org.rmqtt.bridge.settings.MqttKeys;
 
 /** rmqtt-bridge-egress-mqtt: publishes at another broker, and turns away what that one bridges back. */
 @Component(

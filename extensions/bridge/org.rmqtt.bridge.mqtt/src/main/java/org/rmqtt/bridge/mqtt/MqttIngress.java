@@ -13,7 +13,6 @@ import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.MqttKeys;
 
 /** rmqtt-bridge-ingress-mqtt: subscribes at another broker. */
 @Component(

@@ -10,7 +10,6 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.TopicLine;
 
 /** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. The bridge also fetches retained messages for the topics of a two-way rule, and {@link TwoWayRetained} sends the local ones. */
 record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> qos, Boolean retain, boolean isTwoWay) {

@@ -8,7 +8,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
-import org.rmqtt.bridge.settings.MqttKeys;
 
 class OutRuleTest {
     @ParameterizedTest

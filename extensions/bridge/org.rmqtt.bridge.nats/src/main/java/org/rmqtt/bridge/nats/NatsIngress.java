@@ -9,7 +9,6 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.NatsKeys;
 
 /** rmqtt-bridge-ingress-nats: subscribes to subjects, or reads durable consumers. */
 @Component(

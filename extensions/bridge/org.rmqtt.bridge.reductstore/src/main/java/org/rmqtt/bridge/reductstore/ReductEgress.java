@@ -7,7 +7,6 @@ import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.bridge.BridgePlugin;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.ReductKeys;
 
 /** rmqtt-bridge-egress-reductstore: writes records. */
 @Component(

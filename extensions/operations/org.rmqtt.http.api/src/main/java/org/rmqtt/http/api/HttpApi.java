@@ -85,7 +85,7 @@ import org.rmqtt.http.api.http.ApiConfig;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Audit;
-import org.rmqtt.http.api.http.DashboardServlet;
+import org.rmqtt.dashboard.DashboardServlet;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.RecentRows;
 import org.rmqtt.http.api.http.TokenScope;

@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.core.topic.TopicTrie;
+import org.rmqtt.topic.tree.TopicTrie;
 
 /**
  * The messages that are kept, by topic. When there is no room for more, those go first whose lifetime ends first. Confined to one

@@ -1,0 +1,61 @@
+package org.rmqtt.dashboard;
+
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URL;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The files of the dashboard, the page to try the API, and its description. They hold no secrets: what is shown comes from
+ * the API, which asks for the token.
+ */
+public final class DashboardServlet extends HttpServlet {
+    private static final long serialVersionUID = 1L;
+
+    private static final Map<String, String> TYPES =
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
+    private static final Pattern NAME = Pattern.compile("(?:lib/|pages/|lang/)?[A-Za-z][\\w.-]*\\.(html|css|js)");
+
+    private final transient List<Endpoint> endpoints;
+
+    public DashboardServlet(List<Endpoint> endpoints) {
+        this.endpoints = endpoints;
+    }
+
+    @Override
+    protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String path = request.getRequestURI();
+        if (path.equals("/") || path.equals("/dashboard")) {
+            response.sendRedirect("/dashboard/");
+            return;
+        }
+        response.setHeader("X-Content-Type-Options", "nosniff");
+        response.setHeader("Cache-Control", "no-cache");
+        response.setHeader(
+                "Content-Security-Policy", "default-src 'self'; connect-src 'self' ws: wss:; frame-ancestors 'self'");
+        response.setCharacterEncoding("UTF-8");
+        String file = path.substring("/dashboard/".length());
+        if (file.equals("openapi.json")) {
+            response.setContentType("application/json");
+            response.getOutputStream().write(Json.bytes(OpenApi.of(endpoints)));
+            return;
+        }
+        String name = file.isEmpty() ? "index.html" : file;
+        Matcher parts = NAME.matcher(name);
+        URL found = parts.matches() ? DashboardServlet.class.getResource("/dashboard/" + name) : null;
+        if (found == null) {
+            response.sendError(HttpServletResponse.SC_NOT_FOUND);
+            return;
+        }
+        response.setContentType(TYPES.get(parts.group(1)));
+        try (InputStream in = found.openStream()) {
+            in.transferTo(response.getOutputStream());
+        }
+    }
+}

@@ -1,2 +1,0 @@
-/** Messages, wills and filters as protobuf and back. */
-package org.rmqtt.core.wire;

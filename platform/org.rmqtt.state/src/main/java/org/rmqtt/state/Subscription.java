@@ -1,0 +1,72 @@
+package org.rmqtt.state;
+
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.api.mqtt.TopicFilter;
+
+/** One subscription of one client. Written by the applier only. */
+public final class Subscription {
+    /** By this, messages for a client of another node come into the queue for that node. */
+    public static final Subscription RELAYED =
+            new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.AT_LEAST_ONCE));
+
+    /** The one that each client has without asking, for messages that name it as their receiver. */
+    public static final Subscription DIRECT =
+            new Subscription(TopicFilter.parse("#").orElseThrow(), SubscriptionOptions.of(QoS.EXACTLY_ONCE));
+
+    /** A filter that begins so only notes something for its session, and matches no message. */
+    public static final String NOTE = "$rmqtt/as/";
+
+    private final Object filter;
+    private SubscriptionOptions options;
+    private Object route;
+
+    Subscription(TopicFilter filter, SubscriptionOptions options) {
+        this.filter = PackedFilter.pack(filter);
+        this.options = options;
+    }
+
+    /** What is subscribed to. */
+    public TopicFilter filter() {
+        return PackedFilter.unpack(filter);
+    }
+
+    /** What is subscribed to, see {@link PackedFilter}. */
+    public Object packedFilter() {
+        return filter;
+    }
+
+    /** The filter that topics are matched against. */
+    public String matched() {
+        return PackedFilter.filter(filter);
+    }
+
+    /** Whether it is a shared one. */
+    public boolean isShared() {
+        return filter instanceof TopicFilter whole && whole.isShared();
+    }
+
+    /** The whole filter as the client wrote it. */
+    public String text() {
+        return PackedFilter.text(filter);
+    }
+
+    /** How. */
+    public SubscriptionOptions options() {
+        return options;
+    }
+
+    void replace(SubscriptionOptions newOptions) {
+        options = newOptions;
+    }
+
+    /** What the read model keeps for this subscription; no part of the state. */
+    public Object route() {
+        return route;
+    }
+
+    /** Keeps something for the read model. */
+    public void setRoute(Object newRoute) {
+        route = newRoute;
+    }
+}
