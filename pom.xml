@@ -20,6 +20,8 @@
     <module>testing/org.rmqtt.test.support</module>
     <module>org.rmqtt.api</module>
     <module>platform/org.rmqtt.wire</module>
+    <module>platform/org.rmqtt.state</module>
+    <module>org.rmqtt.topic.tree</module>
     <module>org.rmqtt.core</module>
     <module>org.rmqtt.transport</module>
     <module>platform/org.rmqtt.runtime</module>
@@ -28,6 +30,7 @@
     <module>platform/org.rmqtt.launcher</module>
     <module>platform/org.rmqtt.shell</module>
     <module>extensions/operations/org.rmqtt.http.api</module>
+    <module>extensions/operations/org.rmqtt.dashboard</module>
     <module>extensions/operations/org.rmqtt.web.hook</module>
     <module>extensions/auth/org.rmqtt.acl</module>
     <module>extensions/auth/org.rmqtt.auth.file</module>

@@ -10,12 +10,14 @@
   </parent>
   <artifactId>org.rmqtt.core</artifactId>
   <name>RMQTT core</name>
-  <description>Broker state, topic tree, sessions, delivery, retained messages; exports nothing.</description>
+  <description>Routing, sessions, delivery, retained messages; exports nothing.</description>
 
   <dependencies>
     <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.wire</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.state</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic.tree</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
@@ -34,10 +36,8 @@
   </dependencies>
 
   <properties>
-    <!-- whole brokers and long simulations: verify runs them, test does not -->
-    <slow.tests>**/core/broker/*Test, **/*SimulationTest</slow.tests>
-    <!-- counts that .ci/soak raises -->
-    <rmqtt.simulation.seeds>200</rmqtt.simulation.seeds>
+    <!-- whole brokers: verify runs them, test does not -->
+    <slow.tests>**/core/broker/*Test</slow.tests>
   </properties>
 
   <build>
@@ -46,9 +46,6 @@
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
           <excludes><exclude>${slow.tests}</exclude></excludes>
-          <systemPropertyVariables>
-            <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin>
@@ -56,9 +53,6 @@
         <configuration>
           <includes><include>${slow.tests}</include></includes>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
-          <systemPropertyVariables>
-            <rmqtt.seeds>${rmqtt.simulation.seeds}</rmqtt.seeds>
-          </systemPropertyVariables>
         </configuration>
       </plugin>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>

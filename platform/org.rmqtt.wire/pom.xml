@@ -11,9 +11,12 @@
   </parent>
   <artifactId>org.rmqtt.wire</artifactId>
   <name>RMQTT wire formats</name>
-  <description>What nodes write into the log, into snapshots and to each other, as protobuf; generated code only.</description>
+  <description>What nodes write into the log, into snapshots and to each other, as protobuf.</description>
 
   <dependencies>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId></dependency>
   </dependencies>
 
@@ -23,7 +26,7 @@
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <!-- nothing here is written by hand -->
+          <!-- for the generated classes -->
           <compilerArgs combine.self="override"><arg>-Xlint:none</arg></compilerArgs>
         </configuration>
       </plugin>

@@ -64,6 +64,8 @@
             </includes>
             <excludes>
               <exclude>org.rmqtt:org.rmqtt.api</exclude>
+              <exclude>org.rmqtt:org.rmqtt.state</exclude>
+              <exclude>org.rmqtt:org.rmqtt.topic.tree</exclude>
               <exclude>org.rmqtt:org.rmqtt.transport</exclude>
               <exclude>org.rmqtt:org.rmqtt.wire</exclude>
             </excludes>

@@ -11,7 +11,7 @@
   </parent>
   <artifactId>org.rmqtt.http.api</artifactId>
   <name>RMQTT HTTP API</name>
-  <description>The HTTP API of RMQTT, for one node and for all, and the dashboard.</description>
+  <description>The HTTP API of RMQTT, for one node and for all.</description>
 
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>
@@ -20,9 +20,7 @@
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype.annotations</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.metatype</artifactId><version>1.4.1</version><scope>provided</scope></dependency>
-    <!-- for the dashboard; bnd.bnd takes what it needs of them -->
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version><scope>provided</scope></dependency>
-    <dependency><groupId>org.webjars.npm</groupId><artifactId>paho-mqtt</artifactId><version>${paho-js.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.condition</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.cm</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>${felix.http.servlet-api.version}</version><scope>provided</scope></dependency>

@@ -13,16 +13,16 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InnerIds;
-import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.topic.tree.FilterTree;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.RelayProto;
 import org.rmqtt.wire.RelayedProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,7 +48,7 @@ final class Inflow {
     private int doubtful;
 
     /** The subscriptions of clients that have left this node while the other one had messages for them; null if there are none. */
-    private FilterTree<Map<String, QoS>> forwards;
+    private FilterIndex<Map<String, QoS>> forwards;
 
     private volatile int forwardCount;
 
@@ -183,7 +183,7 @@ final class Inflow {
     CompletableFuture<Void> forward(String clientId, List<Command.Filter> filters) {
         return CompletableFuture.runAsync(
                 () -> {
-                    forwards = forwards == null ? new FilterTree<>() : forwards;
+                    forwards = forwards == null ? delivery.indexes().newFilterIndex() : forwards;
                     for (Command.Filter each : filters) {
                         if (forwardCount == MOST_FORWARDS) {
                             host.counters().add(Counter.HANDOVER_TIMEOUT);

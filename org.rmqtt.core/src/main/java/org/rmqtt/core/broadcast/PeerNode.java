@@ -19,7 +19,6 @@ import org.rmqtt.core.memory.PeerLimit;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.state.InnerIds;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
 import org.rmqtt.wire.RelayProto;
@@ -27,6 +26,7 @@ import org.rmqtt.wire.RelayedProto;
 import org.rmqtt.wire.RequestProto;
 import org.rmqtt.wire.ResponseProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

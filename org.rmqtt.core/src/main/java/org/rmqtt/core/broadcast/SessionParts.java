@@ -8,10 +8,10 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.peer.QueuedMessages;
 import org.rmqtt.core.session.SessionContent;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.OwedRetainedProto;
 import org.rmqtt.wire.QueuedProto;
 import org.rmqtt.wire.SessionPartProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** The content of a session in parts that fit into frames, and back. */
 final class SessionParts {

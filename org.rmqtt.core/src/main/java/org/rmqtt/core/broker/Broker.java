@@ -12,6 +12,7 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.ConnectLimits;
 import org.rmqtt.core.client.LoopConnections;
@@ -99,10 +100,10 @@ public final class Broker implements AutoCloseable {
     private volatile boolean closed;
 
     /** A standalone node without a journal. */
-    public Broker(Environment machine, long nodeId, SessionLoops sessionLoops) {
+    public Broker(Environment machine, long nodeId, SessionLoops sessionLoops, TopicIndexes indexes) {
         env = new ClusterClock(machine);
         memory = new MemoryBudget(env, MemoryBudget.heapShare(env, MemoryBudget.DEFAULT_PERCENT));
-        retained = new RetainedMessages(env, memory);
+        retained = new RetainedMessages(env, memory, indexes);
         stats = new Stats(this);
         loops = sessionLoops.all();
         counters = new Counters(env, loops.size());
@@ -111,7 +112,7 @@ public final class Broker implements AutoCloseable {
         events = new Events(env, counters, hooks, memory);
         memory.notices().countIn(counters);
         retained.incidents().countIn(counters);
-        routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get));
+        routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get, indexes));
         nodeDelivery = new NodeDelivery(env, loops, routing, memory);
         nodeDelivery.setOverride(new PluginStrategies(hooks));
         delayed = new DelayedMessages(env, loops.get(0), this::publishDelayed, memory, passage);
@@ -322,6 +323,11 @@ public final class Broker implements AutoCloseable {
     /** The membership of the node. */
     public Cluster cluster() {
         return cluster;
+    }
+
+    /** Which service the routing table gets its index from. */
+    Routing routingTables() {
+        return routing;
     }
 
     RoutingTable routing() {

@@ -11,6 +11,7 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
+import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -39,7 +40,7 @@ import org.rmqtt.core.plugin.HooksHolder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts the broker of this node and offers its services. It waits for its configuration, which names the node. */
+/** Starts the broker of this node and offers its services. It waits for the topic tree, and for its configuration. */
 @Component(
         name = "org.rmqtt.node",
         service = {},
@@ -132,16 +133,20 @@ public final class BrokerComponent {
 
     private final NettyLoops loops;
     private final Broker broker;
+    private final IndexRebuilder rebuilder;
     private final BusyCheck busy;
     private final List<Object> startKeys;
     private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
 
     /** Starts the loops and the broker, then offers the services. */
     @Activate
-    public BrokerComponent(BundleContext context, Map<String, Object> properties) {
+    public BrokerComponent(
+            BundleContext context, Map<String, Object> properties, @Reference TopicIndexBinding indexes) {
         Config config = new Settings("org.rmqtt.node").as(Config.class, properties);
         loops = new NettyLoops(config.loops(), config.io());
-        broker = new Broker(SystemEnvironment.INSTANCE, config.id(), loops);
+        broker = new Broker(SystemEnvironment.INSTANCE, config.id(), loops, indexes.latest());
+        rebuilder = new IndexRebuilder(broker);
+        indexes.listen(rebuilder::use);
         StartupHeapGuard.start(broker::isStarting, broker.journal().storeSize());
         startKeys = startKeys(config);
         busy = new BusyCheck(broker.env(), thresholds(config), ProcessLoad::cpuNanos, ProcessLoad::loadAverage);
@@ -202,6 +207,7 @@ public final class BrokerComponent {
     @Deactivate
     void deactivate() {
         registrations.forEach(ServiceRegistration::unregister);
+        rebuilder.close();
         broker.close();
         loops.close();
         LOG.info("Node {} stopped", broker.services().node().id());

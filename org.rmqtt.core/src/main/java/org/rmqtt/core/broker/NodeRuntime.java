@@ -51,9 +51,9 @@ import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionViews;
-import org.rmqtt.state.ClientRecord;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.state.ClientRecord;
 
 /** The running broker as a service. */
 final class NodeRuntime implements BrokerRuntime {

@@ -9,6 +9,7 @@ import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.event.BrokerListener;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.plugin.EventsHolder;
@@ -21,9 +22,9 @@ public final class PlainBroker implements AutoCloseable {
     private Journal journal;
 
     /** A node that takes no clients before {@link #begin}. */
-    public PlainBroker(int loopCount) {
+    public PlainBroker(int loopCount, TopicIndexes indexes) {
         loops = new NettyLoops(loopCount, "nio");
-        broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, indexes);
         broker.keptRetained().setWanted(true);
     }
 
@@ -45,11 +46,18 @@ public final class PlainBroker implements AutoCloseable {
     /** The services that the core's components and shipped plug-ins reference, by interface. */
     public Map<Class<?>, Object> services() {
         return Map.of(
-                BrokerRuntime.class, runtime(),
-                AccessControl.class, broker.gate().access(),
-                HooksHolder.class, (HooksHolder) broker::hooks,
-                EventsHolder.class, (EventsHolder) broker::events,
-                BrokerHolder.class, (BrokerHolder) () -> broker);
+                BrokerRuntime.class,
+                runtime(),
+                AccessControl.class,
+                broker.gate().access(),
+                TopicIndexes.class,
+                broker.routingTables().indexes(),
+                HooksHolder.class,
+                (HooksHolder) broker::hooks,
+                EventsHolder.class,
+                (EventsHolder) broker::events,
+                BrokerHolder.class,
+                (BrokerHolder) () -> broker);
     }
 
     /** Recovers the sessions and retained messages of a journal, and persists them there from now on. */

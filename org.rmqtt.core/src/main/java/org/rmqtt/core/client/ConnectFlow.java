@@ -1,11 +1,9 @@
 package org.rmqtt.core.client;
 
 import java.util.Objects;
-import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.Negotiated;
-import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Auth;
@@ -23,27 +21,24 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
-import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
-import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
+import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.state.CommandReply.Reason;
 import org.rmqtt.state.InnerIds;
-import org.rmqtt.core.topic.DelayedTopic;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of a CONNECT to its CONNACK: checked, authenticated, claimed in the log, moved to the loop of its session,
- * attached. Confined to the connection's loop; while it waits for somebody, nothing is read from the client.
+ * The stages from a CONNECT to its CONNACK, from top to bottom: checks, authentication, authorization, admission, the {@link SessionClaim},
+ * and the reply. Confined to the connection's loop. Nothing is read from the client while a stage waits.
  */
 final class ConnectFlow {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectFlow.class);
@@ -51,38 +46,21 @@ final class ConnectFlow {
     private static final Refusal SHUTTING_DOWN =
             new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
 
-    private static final Refusal LOG_UNAVAILABLE =
-            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the broker cannot accept the session now");
-    private static final Refusal LEFT_BEHIND = new Refusal(
-            ReasonCode.SERVER_UNAVAILABLE, "the session belongs to the cluster that this node has just left");
-
     private final ClientConnection client;
     private final Connection connection;
     private final LoopContexts contexts;
 
     private Connect connect;
     private ConnectCheck check;
-    private Arrival arrival;
-    /** See {@link Command.Claim#seenIndex}. */
-    private long seenIndex;
-
+    private SessionClaim sessionClaim;
     private ClientInfo info;
     private Will will;
     private PropertySet accepted;
     private EnhancedAuthFlow enhanced;
-    private CommandReply.Claimed claim;
-    private Session claimed;
     private SubscriptionCheck inherited;
-    private boolean arrivalAwaited;
-    private volatile int generation;
     private boolean closed;
-    private boolean claimedAgain;
-    private boolean wasLeftBehind;
     private boolean settled;
     private int willBytes;
-
-    /** Of the state budget, while the claim is in flight. */
-    private long reservedBytes;
 
     /** Null unless other nodes wait with the session until this CONNECT is answered. */
     private Runnable fetched;
@@ -107,10 +85,11 @@ final class ConnectFlow {
         }
     }
 
+    // ---- checks
+
     private void begin(Connect first) {
         connect = first;
-        arrival = contexts.connections(connection.loop()).arrival();
-        seenIndex = arrival.appliedIndex();
+        sessionClaim = new SessionClaim(this, client, contexts);
         check = new ConnectCheck(
                 first, connection.info().policy(), contexts.limits().maxWillBytes());
         String clientId = first.clientId().isEmpty()
@@ -157,6 +136,8 @@ final class ConnectFlow {
             authenticate();
         }
     }
+
+    // ---- authentication
 
     private void authenticate() {
         if (connection.info().isInner()) {
@@ -255,6 +236,8 @@ final class ConnectFlow {
         return true;
     }
 
+    // ---- authorization of the will and of existing subscriptions
+
     /** Sets the will as it is stored, unless it cannot be mounted, and returns the request for the topic that it will be published to. */
     private Authorization.Request prepareWill(Will asked) {
         DelayedTopic delayed = check.hasDelayedWill() ? DelayedTopic.parse(asked.topic()) : null;
@@ -327,16 +310,17 @@ final class ConnectFlow {
         }
     }
 
-    private void admit() {
+    // ---- admission
+
+    void admit() {
         if (contexts.limits().isShuttingDown()) {
             // it has left its cluster meanwhile: the session is elsewhere
             refuse(SHUTTING_DOWN);
             return;
         }
         SessionServices services = client.context().services();
-        wasLeftBehind = services.cluster().isLeftBehind(info.clientId());
-        if (!connect.cleanStart() && wasLeftBehind && services.registry().get(info.clientId()) == null) {
-            refuse(LEFT_BEHIND);
+        if (sessionClaim.checkLeftBehind()) {
+            refuse(SessionClaim.LEFT_BEHIND);
             return;
         }
         int max = connection.info().isInner() ? 0 : contexts.limits().maxSessions();
@@ -370,15 +354,17 @@ final class ConnectFlow {
                     "CONNACK exceeds the client's Maximum Packet Size of " + check.maximumPacketSize()));
             return;
         }
-        if (connection.info().isInner() || reserveMemory()) {
-            claim();
+        long reserved = connection.info().isInner() ? 0 : reserveMemory();
+        if (reserved >= 0) {
+            sessionClaim.submit(reserved);
         } else {
             client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the memory limit for client state is reached"));
         }
     }
 
-    private boolean reserveMemory() {
+    /** The bytes that were reserved in the state budget, or -1 if they do not fit. */
+    private long reserveMemory() {
         StateBudget budget = client.memory().state();
         boolean exists = contexts.limits().hasSession(info.clientId());
         long bytes = client.weight()
@@ -388,13 +374,14 @@ final class ConnectFlow {
                         : StateWeight.SESSION
                                 + StateWeight.client(info.clientId(), check.sessionExpirySeconds() > 0, willBytes));
         boolean fits = exists ? budget.reserveToResume(bytes, will != null) : budget.reserve(bytes);
-        reservedBytes = fits ? bytes : 0;
-        return fits;
+        return fits ? bytes : -1;
     }
 
-    private void claim() {
+    // ---- what the claim needs
+
+    Command.Claim claimCommand(long fence) {
         SessionServices services = client.context().services();
-        Command.Claim command = new Command.Claim(
+        return new Command.Claim(
                 services.node(),
                 info.clientId(),
                 connection.id(),
@@ -405,200 +392,45 @@ final class ConnectFlow {
                 client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes(),
                 Claimants.of(info, inherited == null || inherited.allowsAll()),
-                fence());
-        SessionLoop loop = connection.loop();
-        services.log().submit(command, new ReplyHandler() {
-            @Override
-            public void onReply(CommandReply reply) {
-                loop.execute(() -> onClaimReply(reply));
-            }
-
-            // a claim that has waited for the next log is valid there, and must not be made twice
-            @Override
-            public void onSubmitted(int itsGeneration) {
-                generation = itsGeneration;
-            }
-
-            @Override
-            public boolean isWithdrawn() {
-                return isLeftBehindMeanwhile();
-            }
-        });
+                fence);
     }
 
-    /** A client that has closed its connection overrides no other claim: no claim has an index as low as 1. */
-    private long fence() {
-        if (connection.info().isInner()) {
-            return 0;
-        }
-        return claim == null && connection.isAbandoned() ? 1 : seenIndex;
+    boolean resumes() {
+        return !connect.cleanStart();
     }
 
-    /** Another connection has claimed the client id meanwhile. This one takes over only if its client is surely still waiting. */
-    private void onContested() {
-        Arrival now = contexts.connections(connection.loop()).now();
-        if (closed || connection.isAbandoned() || arrival.isStale(now.nanos())) {
-            refuseAsLate();
-        } else {
-            seenIndex = now.appliedIndex();
-            claim();
-        }
+    long expirySeconds() {
+        return check.sessionExpirySeconds();
     }
 
-    private void onClaimReply(CommandReply reply) {
-        client.memory().state().release(reservedBytes);
-        reservedBytes = 0;
-        if (reply instanceof CommandReply.Claimed granted) {
-            claim = granted;
-            seenIndex = granted.epoch();
-
-            // the will of the connection before is published before CONNACK leaves, MQTT 5.0 section 3.1.4
-            services()
-                    .wills()
-                    .whenPublished(
-                            info.clientId(),
-                            granted.epoch(),
-                            connection.loop(),
-                            services().cluster().handoverMillis(),
-                            this::takePlace);
-        } else if (!claimedAgain
-                && reply instanceof CommandReply.Refused refused
-                && refused.reason() == Reason.NODE_NOT_UP) {
-            // this node has lost its place in the cluster, and has closed the log until it has another one
-            claimedAgain = true;
-            claim();
-        } else if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.OTHER_IDENTITY) {
-            refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "the client id belongs to another identity"));
-        } else if (reply instanceof CommandReply.Refused refused && refused.reason() == Reason.CONTESTED) {
-            onContested();
-        } else if (isLeftBehindMeanwhile()) {
-            refuse(LEFT_BEHIND);
-
-        } else {
-            LOG.atWarn()
-                    .addKeyValue(ClientConnection.CLIENT_ID, info.clientId())
-                    .log("Failed to claim the session of client {} at {}: {}", info.clientId(), client.remote(), reply);
-            refuse(LOG_UNAVAILABLE);
-        }
+    boolean isClosed() {
+        return closed;
     }
 
-    private boolean isLeftBehindMeanwhile() {
-        return !connect.cleanStart() && !wasLeftBehind && services().cluster().isLeftBehind(info.clientId());
+    /** The will has been published already. */
+    void dropWill() {
+        will = null;
     }
 
-    /**
-     * The node has joined a cluster, which has imported the standalone claim without a session. A session with that epoch would outrank
-     * all later claims. The next claim publishes the imported will, so a connection that has one is refused.
-     */
-    private void replaceImportedClaim() {
+    /** The next claim publishes the will that a cluster has imported, so a connection that has one is refused. */
+    void refuseIfWillImported() {
         if (will != null) {
             refuse(new Refusal(ReasonCode.SERVER_BUSY, "the node joined a cluster during CONNECT"));
             closed = true;
-            will = null;
-        }
-
-        claim();
-    }
-
-    /** Finds or makes the session of this claim and goes to its loop. */
-    private void takePlace() {
-        SessionRegistry registry = client.context().services().registry();
-        Session existing = claim.sessionPresent() ? registry.get(info.clientId()) : null;
-        if (existing == null
-                && claim.epoch() >= BrokerState.FIRST_STANDALONE_INDEX
-                && services().node().incarnation() < BrokerState.FIRST_STANDALONE_INDEX) {
-            replaceImportedClaim();
-            return;
-        }
-        boolean isOfLogBefore =
-                existing == null && claim.sessionPresent() && services().log().generation() != generation;
-        if (isOfLogBefore || services().cluster().inboxes().hasMoved(info.clientId(), claim.epoch())) {
-            // an empty session here would be a second one
-            refuse(new Refusal(ReasonCode.SERVER_BUSY, "the session moved to another node during CONNECT"));
-            return;
-        }
-        if (existing == null) {
-            Session fresh = new Session(info.clientId(), client.context(), claim.epoch());
-            Session displaced = registry.replace(fresh);
-            if (displaced == fresh) {
-                refuseAsLate();
-                return;
-            }
-            if (displaced != null) {
-                displaced
-                        .loop()
-                        .execute(() -> displaced.end(
-                                ReasonCode.SESSION_TAKEN_OVER, "the session was replaced by a clean start"));
-            }
-            // checked only now: the applier ends a session that has lost its claim only if it finds it in the registry
-            if (services().log().generation() == generation
-                    && services().cluster().inboxes().isDisowned(info.clientId())) {
-                fresh.discard();
-                refuseAsLate();
-                return;
-            }
-            claimed = fresh;
-        } else {
-            claimed = existing;
-        }
-        if (claimed.loop() == connection.loop()) {
-            attach();
-        } else if (closed) {
-            claimed.loop().execute(this::attach);
-        } else {
-            connection.moveTo(claimed.loop(), this::attach);
+            dropWill();
         }
     }
 
-    /** On the session's loop. */
-    private void attach() {
-        client.moved();
-        if (claimed.epoch() > claim.epoch()) {
-            refuseAsLate();
-            return;
-        }
-        if (claimed.isEnded()) {
-            // the claim resumes a session that began after this one and has not taken its place yet
-            if (closed) {
-                abandon(check.sessionExpirySeconds());
-            } else {
-                takePlace();
-            }
-            return;
-        }
-        if (isLeftBehindMeanwhile()) {
-            // the node has left its cluster meanwhile: an empty session here would replace the real one on rejoining
-            abandon(0);
-            if (!claimed.isOnline()) {
-                claimed.discard();
-            }
-            refuse(LEFT_BEHIND);
-            return;
-        }
-        if (services().log().generation() != generation) {
-            // the log was exchanged while the claim was on its way
-            if (Math.max(claim.epoch(), services().node().incarnation()) < BrokerState.FIRST_STANDALONE_INDEX) {
-                // the node was declared down meanwhile, and the cluster has published the will
-                will = null;
-            }
-            admit();
-            return;
-        }
-        claimed.takeOver(claim.epoch());
-        if (claimed.residence().isRecovering()) {
-            awaitArrival();
-            return;
-        }
+    // ---- CONNACK
+
+    /** Attaches the connection to its session, on that session's loop. */
+    void accept(Session claimed, CommandReply.Claimed claim) {
         long expiry = check.sessionExpirySeconds();
-        if (closed) {
-            abandon(expiry);
-            return;
-        }
         Refusal meanwhile = contexts.limits().isShuttingDown()
                 ? SHUTTING_DOWN
                 : AuthenticationChain.barred(services().hooks(), info);
         if (meanwhile != null) {
-            abandon(expiry);
+            sessionClaim.abandon(expiry);
             refuse(meanwhile);
             return;
         }
@@ -649,64 +481,16 @@ final class ConnectFlow {
         client.subscribes().onConnected();
     }
 
-    /** Another node still sends the session; the claim is final, so a connection that cannot wait leaves it offline. */
-    private void awaitArrival() {
-        if (arrivalAwaited) {
-            return;
-        }
-        arrivalAwaited = true;
-        claimed.whenRecovered(() -> {
-            if (arrivalAwaited) {
-                arrivalAwaited = false;
-                attach();
-            }
-        });
-        connection
-                .loop()
-                .schedule(
-                        () -> {
-                            if (arrivalAwaited) {
-                                arrivalAwaited = false;
-                                abandon(check.sessionExpirySeconds());
-                                refuse(new Refusal(
-                                        ReasonCode.SERVER_BUSY, "session transfer from another node timed out"));
-                            }
-                        },
-                        services().cluster().handoverMillis(),
-                        TimeUnit.MILLISECONDS);
-    }
-
     private SessionServices services() {
         return client.context().services();
     }
 
-    private void refuseAsLate() {
-        refuse(new Refusal(ReasonCode.SERVER_BUSY, "superseded by a newer connection with the same client id"));
-    }
-
-    private void abandon(long expiry) {
-        SessionServices services = client.context().services();
-        if (claimed.epoch() == claim.epoch()) {
-            claimed.setLeaving(new Session.Leaving(expiry, false));
-        }
-        services.log()
-                .submit(
-                        new Command.Disconnected(
-                                services.node(),
-                                info.clientId(),
-                                claim.epoch(),
-                                expiry,
-                                false,
-                                client.context().env().currentTimeMillis()),
-                        ReplyHandler.NONE);
-    }
-
-    private void refuse(Refusal refusal) {
+    void refuse(Refusal refusal) {
         client.refused();
         count(refusal.reason());
         // the cluster measures its log itself, and reports the recovery without a delay
-        if (refusal != LOG_UNAVAILABLE
-                && refusal != LEFT_BEHIND
+        if (refusal != SessionClaim.LOG_UNAVAILABLE
+                && refusal != SessionClaim.LEFT_BEHIND
                 && check.refusal() == null
                 && !connection.info().isInner()) {
             contexts.admissions().refused(refusal, client.context().env().nanoTime());
@@ -760,8 +544,8 @@ final class ConnectFlow {
         if (connect != null) {
             settle(Counter.HANDSHAKE_ABANDONED);
         }
-        if (claimed != null) {
-            attach();
+        if (sessionClaim != null) {
+            sessionClaim.onClosed();
         }
     }
 }

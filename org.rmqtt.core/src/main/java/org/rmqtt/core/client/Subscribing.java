@@ -15,9 +15,9 @@ import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.RetainedReplay;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.core.topic.DirectTopics;
 
 /** What subscribing does to a session, whoever asks for it: its client or an operator. On the session's loop but for the entries. */
 public final class Subscribing {

@@ -12,6 +12,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
@@ -465,5 +466,10 @@ public final class LoopDelivery {
     /** The environment of the node. */
     public Environment env() {
         return persistence.journal().node().env();
+    }
+
+    /** The service that creates indexes of topics and filters. */
+    public TopicIndexes indexes() {
+        return routing.indexes();
     }
 }

@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,12 +7,12 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSentProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * What a session stores so that it survives its process and its node: queued and in-flight messages, unreleased QoS 2 packet

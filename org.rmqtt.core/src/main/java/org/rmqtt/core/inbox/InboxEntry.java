@@ -13,11 +13,11 @@ import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.wire.codec.WireEntries;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReleasedProto;
+import org.rmqtt.wire.codec.WireEntries;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * A QoS 1 or 2 message in a persistent session, from routing until the client has acknowledged it. Its record is never written if

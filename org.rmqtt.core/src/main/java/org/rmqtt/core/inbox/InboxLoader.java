@@ -19,13 +19,13 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.Payload;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptCheckpointProto;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptOwedProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSentProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

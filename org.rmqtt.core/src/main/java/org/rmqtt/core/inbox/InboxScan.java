@@ -17,10 +17,10 @@ import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Payload;
 import org.rmqtt.core.journal.SessionNumbers;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptInheritedProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,10 +8,10 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
-import org.rmqtt.wire.codec.WireEntries;
 import org.rmqtt.wire.KeptPickProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptReceivedProto;
+import org.rmqtt.wire.codec.WireEntries;
 
 /**
  * The QoS 2 messages that the client of a persistent session has published and not released. The record of one holds the

@@ -12,8 +12,8 @@ import java.util.stream.LongStream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.journal.Payload;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

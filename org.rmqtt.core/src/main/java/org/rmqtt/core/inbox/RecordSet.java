@@ -10,11 +10,11 @@ import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.MessageHeader;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.Payload;
-import org.rmqtt.wire.codec.WireEntries;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptCopyProto;
 import org.rmqtt.wire.KeptInheritedProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireEntries;
 
 /**
  * One replica of an inbox on this node: its records in the journal, and in memory where they are needed or no journal exists.

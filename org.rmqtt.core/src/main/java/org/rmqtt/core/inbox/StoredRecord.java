@@ -5,10 +5,10 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnsafeByteOperations;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.Weight;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.CopyRecordProto;
 import org.rmqtt.wire.KeptEntryProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * A record of an inbox that has been read back.

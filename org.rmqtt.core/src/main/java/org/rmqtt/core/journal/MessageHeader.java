@@ -6,8 +6,8 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.MessageProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * What identifies a message without its content. The number alone does not: a publisher may repeat a QoS 2 message with another

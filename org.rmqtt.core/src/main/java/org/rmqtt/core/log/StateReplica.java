@@ -278,7 +278,7 @@ public final class StateReplica implements StateMachine, StateLog {
 
     @Override
     public void restore(InputStream in) throws IOException {
-        BrokerState restored = BrokerState.read(in, NOBODY, storeSize);
+        BrokerState restored = MeasuredSnapshots.read(in, NOBODY, storeSize);
         List<Pending> lost = new ArrayList<>();
 
         synchronized (lock) {

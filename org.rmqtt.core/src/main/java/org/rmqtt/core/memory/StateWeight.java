@@ -28,6 +28,12 @@ public final class StateWeight {
     /** The Raft server with its cache of log segments. */
     public static final int RAFT_SERVER = 24 << 20;
 
+    /**
+     * A persistent session in a Raft cluster, on every node: the place of its inbox, and a share of its replicas and of the sessions that
+     * the survivors of a failure take over.
+     */
+    public static final int REPLICATED_SESSION = 800;
+
     /** The index entry of a message that is stored once for several sessions. */
     public static final int SHARED_PAYLOAD = 180;
 

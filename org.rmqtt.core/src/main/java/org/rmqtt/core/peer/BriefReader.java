@@ -8,9 +8,9 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.BriefProto;
 import org.rmqtt.wire.PropertiesProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * Reads the {@link BriefProto} messages of a frame one after the other, without an object for each part: topics and

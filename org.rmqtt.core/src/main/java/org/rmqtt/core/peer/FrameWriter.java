@@ -12,10 +12,10 @@ import java.util.Map;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.BriefProto;
 import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.ItemProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * Writes frames: a {@link FrameProto} whose {@link BriefProto} messages are written by hand in one go, without an object

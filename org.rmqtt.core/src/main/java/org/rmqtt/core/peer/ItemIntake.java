@@ -14,11 +14,11 @@ import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
 import org.rmqtt.wire.SettledProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

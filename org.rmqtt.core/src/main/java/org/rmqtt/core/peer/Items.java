@@ -1,12 +1,12 @@
 package org.rmqtt.core.peer;
 
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.AdoptedProto;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** The items that are not many; see {@link FrameWriter} for those that are. */
 final class Items {

@@ -24,11 +24,11 @@ import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.StateObserver.Gone;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** The lanes of one loop to all other nodes, and the lanes of other nodes that this loop serves. Confined to the loop. */
 public final class LaneSet implements Forwarder {

@@ -6,8 +6,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.QueuedProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** A message for one client on its way between nodes, with how the client is to get it. */
 public final class QueuedMessages {

@@ -8,9 +8,9 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.RetainedOfferProto;
 import org.rmqtt.wire.RetainedProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,12 +6,12 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Obligation;
 import org.rmqtt.state.Ownership;
 import org.rmqtt.state.Subscription;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.KeptClientProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSubscriptionProto;
 import org.rmqtt.wire.KeptWillProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** The records of {@link PersistentClients}: what they say is taken at once, since the state goes on, and written later. */
 final class ClientRecords {

@@ -10,9 +10,9 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptDelayedProto;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** Keeps delayed messages until they are published. What came due while no process was there is published at the start. */
 public final class PersistentDelayed implements PersistentPart {

@@ -6,8 +6,8 @@ import java.util.function.LongConsumer;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.retain.RetainedJournal;
 import org.rmqtt.core.retain.RetainedMessages;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** Persists retained messages in the node's journal, unless a plug-in brings a store or the settings want none. Any thread. */
 public final class PersistentRetained implements PersistentPart {

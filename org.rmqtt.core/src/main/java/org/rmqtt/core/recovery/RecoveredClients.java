@@ -20,12 +20,12 @@ import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.Ownership;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.KeptClientProto;
 import org.rmqtt.wire.KeptProto;
 import org.rmqtt.wire.KeptSubscriptionProto;
 import org.rmqtt.wire.KeptWillProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * What an earlier process has kept of clients, and what became of them since: a client that was connected has left when that

@@ -17,6 +17,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
@@ -76,11 +77,11 @@ public final class RetainedMessages {
     private volatile Consumer<Throwable> onStoreFailure = failure -> {};
 
     /** None yet; they take from a budget. */
-    public RetainedMessages(Environment env, MemoryBudget budget) {
+    public RetainedMessages(Environment env, MemoryBudget budget, TopicIndexes indexes) {
         this.env = env;
         this.budget = budget;
         this.startMillis = env.currentTimeMillis();
-        this.trie = new RetainedTree(budget);
+        this.trie = new RetainedTree(budget, indexes);
         this.payloads = new RetainedPayloads(this, budget);
         this.reader = new RetainedReader(this, payloads, this::lose);
         this.incidents = new RetainedIncidents(env, budget);
@@ -117,6 +118,11 @@ public final class RetainedMessages {
     /** Attaches and detaches the journal. */
     public RetainedJournal journal() {
         return journal;
+    }
+
+    /** Moves the messages to an index of another service, while they are read and written. Not for a loop; one call at a time. */
+    public void reindex(TopicIndexes indexes) {
+        trie.reindex(indexes, this);
     }
 
     /** Changes the limits; any thread. */

@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * Reads evicted retained messages from the journal, with a bound on the bytes that all readers together have in flight. Each reader

@@ -8,25 +8,56 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.topic.TopicIndex;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.topic.tree.TopicTrie;
 
 /** The index of retained messages by topic, charged to the memory budget. Reads take no lock; the caller serializes writes. */
 final class RetainedTree {
     /** A slot, its topic without the characters, and its node in the trie. */
     private static final int ENTRY_BYTES = 184;
 
-    private final TopicTrie<RetainedSlot> trie = new TopicTrie<>();
     private final Map<Tenant, RetainedUsage> tenants = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
+    private volatile TopicIndex<RetainedSlot> trie;
+
+    /** The index that is being built, which gets every write too; null at other times. */
+    private TopicIndex<RetainedSlot> successor;
+
     private volatile int count;
     private volatile long bytes;
     private volatile int expiring;
 
-    RetainedTree(MemoryBudget budget) {
+    RetainedTree(MemoryBudget budget, TopicIndexes indexes) {
         this.budget = budget;
+        this.trie = indexes.newTopicIndex();
+    }
+
+    /** Copies the slots to an index of another service and swaps it in. Holds the lock of the writers for one slot at a time. */
+    void reindex(TopicIndexes indexes, Object writeLock) {
+        TopicIndex<RetainedSlot> next = indexes.newTopicIndex();
+        synchronized (writeLock) {
+            successor = next;
+        }
+        try {
+            trie.forEach(slot -> {
+                synchronized (writeLock) {
+                    if (!slot.isRemoved()) {
+                        next.put(slot.topic(), slot);
+                    }
+                }
+            });
+            synchronized (writeLock) {
+                trie = next;
+                successor = null;
+            }
+        } finally {
+            synchronized (writeLock) {
+                successor = null;
+            }
+        }
     }
 
     /** The heap that the index needs for a topic. */
@@ -61,6 +92,9 @@ final class RetainedTree {
 
     void add(RetainedSlot slot) {
         trie.put(slot.topic(), slot);
+        if (successor != null) {
+            successor.put(slot.topic(), slot);
+        }
         budget.add(Holder.RETAINED, indexBytes(slot.topic()));
         expiring += expires(slot);
         account(slot, 1, slot.weight());
@@ -81,6 +115,9 @@ final class RetainedTree {
     void remove(RetainedSlot slot) {
         slot.remove();
         trie.remove(slot.topic());
+        if (successor != null) {
+            successor.remove(slot.topic());
+        }
         budget.add(Holder.RETAINED, -indexBytes(slot.topic()));
         expiring -= expires(slot);
         account(slot, -1, -slot.weight());

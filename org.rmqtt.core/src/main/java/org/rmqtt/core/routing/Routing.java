@@ -1,15 +1,19 @@
 package org.rmqtt.core.routing;
 
 import java.util.function.Function;
+import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.state.BrokerState;
 
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */
 public final class Routing {
     private volatile RoutingTable current;
+    private volatile TopicIndexes indexes;
     private volatile Function<String, LocalClient> relays = clientId -> null;
 
     /** Begins with a table. */
     public Routing(RoutingTable first) {
         current = first;
+        indexes = first.indexes();
     }
 
     /** The table to read; any thread. */
@@ -17,8 +21,27 @@ public final class Routing {
         return current;
     }
 
-    /** Puts another table in its place. */
-    public void replace(RoutingTable next) {
+    /** The service that creates new indexes; any thread. */
+    public TopicIndexes indexes() {
+        return indexes;
+    }
+
+    /**
+     * Moves the current table to an index of another service. If that fails with an exception, nothing changes.
+     *
+     * @param held a state to which nothing is applied during the call
+     * @return false if the table shows another state, because the node is joining or leaving a cluster
+     */
+    public synchronized boolean reindex(TopicIndexes wanted, BrokerState held) {
+        boolean isDone = current.reindex(wanted, held);
+        indexes = current.indexes();
+        return isDone;
+    }
+
+    /** Puts another table in its place, while nothing is applied to the state of that one. */
+    public synchronized void replace(RoutingTable next) {
+        // the service may have changed while the table was filled
+        next.reindex(indexes, next.shown());
         next.relayBy(relays);
         current = next;
     }

@@ -8,16 +8,17 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.topic.FilterIndex;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.Subscription;
-import org.rmqtt.core.topic.DirectTopics;
-import org.rmqtt.topic.tree.FilterTree;
 
 /**
  * The read model of subscriptions: for a topic, the local subscribers, the other nodes and the shared groups. Written by
@@ -31,7 +32,6 @@ public final class RoutingTable implements StateObserver {
     private final long ownNode;
     private final int loops;
     private final Function<String, LocalClient> localClients;
-    private final FilterTree<FilterRoutes> tree = new FilterTree<>();
     private final Map<Long, RemoteNode> cleanRemotes = new HashMap<>();
     private final Map<Long, RemoteNode> persistentRemotes = new HashMap<>();
     /** The node of each client, this one too, for {@link DirectTopics}. */
@@ -42,6 +42,12 @@ public final class RoutingTable implements StateObserver {
     private final LongAdder sharedSubscriptions = new LongAdder();
     private final AtomicLong stamp = new AtomicLong();
     private volatile Function<String, LocalClient> relays = clientId -> null;
+    private volatile FilterIndex<FilterRoutes> tree;
+    /** The creator of the tree. */
+    private volatile TopicIndexes indexes;
+    /** The state that this table shows; null before {@link #fill}. */
+    private BrokerState shown;
+
     private volatile long version;
     private volatile long index;
     private volatile long lastGain;
@@ -58,8 +64,11 @@ public final class RoutingTable implements StateObserver {
      * @param ownNode the id of this node
      * @param loops how many session loops there are, at most 64
      * @param localClients finds the session of a client of this node
+     * @param indexes creates the index of filters
      */
-    public RoutingTable(long ownNode, int loops, Function<String, LocalClient> localClients) {
+    public RoutingTable(long ownNode, int loops, Function<String, LocalClient> localClients, TopicIndexes indexes) {
+        this.indexes = indexes;
+        this.tree = indexes.newFilterIndex();
         this.ownNode = ownNode;
         this.loops = loops;
         this.localClients = localClients;
@@ -68,6 +77,7 @@ public final class RoutingTable implements StateObserver {
 
     /** Takes in a whole state; before anybody reads this table. */
     public void fill(BrokerState state) {
+        shown = state;
         for (ClientRecord client : state.clients()) {
             client.exchangeWeight(0);
             changed(client);
@@ -79,6 +89,35 @@ public final class RoutingTable implements StateObserver {
         index = state.appliedIndex();
         lastGain = index;
         publishWeight();
+    }
+
+    /**
+     * Copies the filters to an index of another service, and swaps it in. Both indexes have the same routes, so readers notice nothing.
+     *
+     * @param held a state to which nothing is applied during the call
+     * @return whether the table uses that service now; it cannot change if it shows another state
+     */
+    boolean reindex(TopicIndexes wanted, BrokerState held) {
+        if (wanted != indexes && held == shown) {
+            FilterIndex<FilterRoutes> next = wanted.newFilterIndex();
+            for (ClientRecord client : held.clients()) {
+                for (Subscription subscription : client.subscriptions()) {
+                    String filter = subscription.matched();
+                    next.putIfAbsent(filter, tree.get(filter));
+                }
+            }
+            tree = next;
+            indexes = wanted;
+        }
+        return wanted == indexes;
+    }
+
+    TopicIndexes indexes() {
+        return indexes;
+    }
+
+    BrokerState shown() {
+        return shown;
     }
 
     private void publishWeight() {
@@ -218,6 +257,9 @@ public final class RoutingTable implements StateObserver {
         homes.put(client.clientId(), nodeOf(client));
         int bytes = StateWeight.client(
                 client.clientId(), client.expirySeconds() > 0, client.will() == null ? 0 : Weight.of(client.will()));
+        if (client.expirySeconds() > 0 && client.epoch() < BrokerState.FIRST_STANDALONE_INDEX) {
+            bytes += StateWeight.REPLICATED_SESSION;
+        }
         entryBytes += bytes - client.exchangeWeight(bytes);
     }
 

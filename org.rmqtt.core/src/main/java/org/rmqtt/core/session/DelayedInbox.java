@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.DelayedMessages;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.KeptDelayedProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,8 +6,8 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.state.InnerIds;
 
 /**
  * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.

@@ -18,8 +18,8 @@ import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Share;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.state.InnerIds;
 
 /**
  * Sends messages to one client: at once while the connection, the receive window and the rate limit allow it, and otherwise through a

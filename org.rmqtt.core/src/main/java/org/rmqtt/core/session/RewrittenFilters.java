@@ -15,8 +15,8 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.log.ReplyHandler;
-import org.rmqtt.state.Command;
 import org.rmqtt.core.topic.Levels;
+import org.rmqtt.state.Command;
 
 /**
  * The filters of a session that an interceptor has rewritten, so that its client gets the topics that it has asked for. Each is

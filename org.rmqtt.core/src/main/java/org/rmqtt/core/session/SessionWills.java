@@ -10,8 +10,8 @@ import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
-import org.rmqtt.state.Obligation;
 import org.rmqtt.core.topic.DelayedTopic;
+import org.rmqtt.state.Obligation;
 
 /**
  * Publishes the wills of a session where its client has published, and so behind that. The shared state may owe a will

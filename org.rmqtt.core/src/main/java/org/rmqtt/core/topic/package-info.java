@@ -1,2 +1,2 @@
-/** How topics are matched with filters, whatever hangs on them. */
+/** Topic names with a special meaning to the broker. */
 package org.rmqtt.core.topic;

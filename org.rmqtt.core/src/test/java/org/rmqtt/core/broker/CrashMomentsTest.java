@@ -18,6 +18,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /**
  * Wills and delayed messages pass from a record of their own to the records of sessions. Whatever a crash or a back-up finds on that way,
@@ -29,7 +30,7 @@ class CrashMomentsTest {
     /** One process of the broker. */
     private static final class Life implements AutoCloseable {
         final NettyLoops loops = new NettyLoops(2, "nio");
-        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, new TopicTrees());
 
         Life(Journal journal) throws IOException {
             broker.journal().use(journal);

@@ -21,6 +21,7 @@ import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.test.support.Seeds;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /**
  * A broker that dies at any moment, again and again, while clients with persistent sessions publish, receive, leave and come
@@ -48,7 +49,7 @@ class CrashTest {
     private static final class Life {
         MemoryJournal journal;
         final NettyLoops loops = new NettyLoops(LOOPS, "nio");
-        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, new TopicTrees());
 
         Life(MemoryJournal journal, long memory) throws Exception {
             this.journal = journal;

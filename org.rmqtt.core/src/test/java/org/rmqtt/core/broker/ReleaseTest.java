@@ -13,11 +13,12 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** A packet identifier is free for another message when the broker is sure to remember that, however often the client asks. */
 class ReleaseTest {
     private final NettyLoops loops = new NettyLoops(1, "nio");
-    private final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+    private final Broker broker = new Broker(SystemEnvironment.INSTANCE, 1, loops, new TopicTrees());
     private final MemoryJournal disk = new MemoryJournal();
 
     @AfterEach
@@ -75,7 +76,7 @@ class ReleaseTest {
         disk.writeWithoutDrops();
         MemoryJournal left = disk.crash();
 
-        Broker next = new Broker(SystemEnvironment.INSTANCE, 1, loops);
+        Broker next = new Broker(SystemEnvironment.INSTANCE, 1, loops, new TopicTrees());
         next.journal().use(left);
         assertThat(client.connect(next, loop()).get(1, TimeUnit.MINUTES)).isTrue();
         until("all is finished", () -> {

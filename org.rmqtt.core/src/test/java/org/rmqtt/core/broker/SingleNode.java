@@ -7,6 +7,7 @@ import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.loop.NettyLoops;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** One process of a broker that is not in a cluster, with two loops and a journal. */
 final class SingleNode implements AutoCloseable {
@@ -16,7 +17,7 @@ final class SingleNode implements AutoCloseable {
     private int connections;
 
     SingleNode(Environment env, Journal journal, long memory) throws IOException {
-        broker = new Broker(env, 1, loops);
+        broker = new Broker(env, 1, loops, new TopicTrees());
         broker.memory().setLimit(memory);
         broker.journal().use(journal);
     }

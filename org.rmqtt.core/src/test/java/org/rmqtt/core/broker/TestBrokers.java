@@ -10,6 +10,7 @@ import java.util.concurrent.Executors;
 import org.rmqtt.core.loop.NettyLoops;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Standalone brokers on real threads, each with a disk that outlives it. Only the thread of the test uses this class. */
 final class TestBrokers implements AutoCloseable {
@@ -38,7 +39,7 @@ final class TestBrokers implements AutoCloseable {
     /** Starts a process, which recovers from the disk of its node. */
     void start(long node) {
         NettyLoops loops = new NettyLoops(2, "nio");
-        Broker broker = new Broker(SystemEnvironment.INSTANCE, node, loops);
+        Broker broker = new Broker(SystemEnvironment.INSTANCE, node, loops, new TopicTrees());
         running.put(node, new Incarnation(loops, broker));
         try {
             broker.journal().use(disks.get(node));

@@ -14,11 +14,10 @@ import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.StateObserver;
-import org.rmqtt.state.StatesWithInboxes;
 
 /** Nodes 1 and 2 keep a session, and are gone; node 3 is there. */
 class GivingUpTest {
-    private final BrokerState state = StatesWithInboxes.create();
+    private final BrokerState state = new BrokerState(new StateObserver() {}, BrokerState.KEEPS_INBOXES);
     private final GivingUp givingUp = new GivingUp(
             SystemEnvironment.INSTANCE,
             reader -> CompletableFuture.completedFuture(reader.apply(state)),
@@ -30,14 +29,14 @@ class GivingUpTest {
     }
 
     private NodeRef up(long node) {
-        return ((CommandReply.Up) apply(new Command.NodeUp(node, node, 1, StatesWithInboxes.LEVEL, 0, 100 + node)))
+        return ((CommandReply.Up) apply(new Command.NodeUp(node, node, 1, BrokerState.KEEPS_INBOXES, 0, 100 + node)))
                 .node();
     }
 
     @BeforeEach
     void loseTwoNodes() {
         up(1);
-        apply(new Command.SetLevel(StatesWithInboxes.LEVEL));
+        apply(new Command.SetLevel(BrokerState.KEEPS_INBOXES));
         NodeRef first = up(1);
         NodeRef second = up(2);
         apply(new Command.Claim(first, "c", 1, true, 100, null, 10, 0));

@@ -14,6 +14,7 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** The newest retained message has to follow an older one, and is only on disk. */
 class EvictedNewestTest {
@@ -32,8 +33,8 @@ class EvictedNewestTest {
 
     @Test
     void itIsHandedOverToBeRead() {
-        RetainedMessages retained =
-                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 30_000));
+        RetainedMessages retained = new RetainedMessages(
+                SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 30_000), new TopicTrees());
         retained.journal()
                 .restore(new MemoryJournal(Runnable::run), retained.journal().recovery());
         List<RetainedSlot> toRead = new ArrayList<>();

@@ -19,6 +19,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.topic.tree.TopicTrees;
 import org.rmqtt.wire.KeptProto;
 
 /** The inboxes of one process with one loop, on the thread of a test. Tasks and writes happen when the test asks for them. */
@@ -52,7 +53,7 @@ public final class TestInboxes {
         Environment env = new SeededEnvironment(seed);
         counters = new Counters(env, 1);
         budget = new MemoryBudget(env, 1L << 40);
-        Routing routing = new Routing(new RoutingTable(1, 1, clientId -> null));
+        Routing routing = new Routing(new RoutingTable(1, 1, clientId -> null, new TopicTrees()));
         NodeDelivery delivery = new NodeDelivery(env, List.of(loop), routing, budget);
         node = delivery.journal();
         shared = new LoopInboxes(delivery.on(loop), counters.page(0));

@@ -21,12 +21,13 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedContent;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.topic.tree.TopicTrees;
 
 class PersistentRetainedTest {
     /** One process with its retained messages. */
     private static final class Process {
-        final RetainedMessages retained =
-                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+        final RetainedMessages retained = new RetainedMessages(
+                SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
         final PersistentRetained kept = new PersistentRetained(retained);
         final JournalBinding binding = new JournalBinding(SystemEnvironment.INSTANCE, List.of(kept), new Passage());
 
@@ -155,8 +156,8 @@ class PersistentRetainedTest {
 
     @Test
     void aStoreIsGivenWhatIsNewerInMemory() {
-        RetainedMessages retained =
-                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+        RetainedMessages retained = new RetainedMessages(
+                SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
         retained.accept(message("a", "new"));
         Map<String, Message> store = new HashMap<>(Map.of("a", message("a", "old"), "b", message("b", "only there")));
         retained.use(storeIn(store), failure -> {

@@ -29,6 +29,7 @@ import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.core.retain.RetainedMessages.Merged;
 import org.rmqtt.core.retain.RetainedMessages.Outcome;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** More retained messages than memory. */
 class RetainedEvictionTest {
@@ -41,7 +42,7 @@ class RetainedEvictionTest {
 
     private final class Node {
         final MemoryBudget budget = new MemoryBudget(SystemEnvironment.INSTANCE, MEMORY);
-        final RetainedMessages retained = new RetainedMessages(SystemEnvironment.INSTANCE, budget);
+        final RetainedMessages retained = new RetainedMessages(SystemEnvironment.INSTANCE, budget, new TopicTrees());
         final PersistentRetained part = new PersistentRetained(retained);
         final JournalBinding binding = new JournalBinding(SystemEnvironment.INSTANCE, List.of(part), new Passage());
 

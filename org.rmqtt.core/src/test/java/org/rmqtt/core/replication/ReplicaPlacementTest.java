@@ -15,13 +15,13 @@ import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.state.StatesWithInboxes;
+import org.rmqtt.state.StateObserver;
 
 /** Which commands a keeper of copies gives; whether the promises hold with it is for the simulation. */
 class ReplicaPlacementTest {
     private static final int MANY = 2500;
 
-    private final BrokerState state = StatesWithInboxes.create();
+    private final BrokerState state = new BrokerState(new StateObserver() {}, BrokerState.KEEPS_INBOXES);
     private final List<Command.Keep> kept = new ArrayList<>();
     private final List<Set<Long>> filled = new ArrayList<>();
     private final List<Consumer<Boolean>> filling = new ArrayList<>();
@@ -68,12 +68,12 @@ class ReplicaPlacementTest {
     void startTheFirst() {
         state.observe(keeper);
         up(1);
-        apply(new Command.SetLevel(StatesWithInboxes.LEVEL));
+        apply(new Command.SetLevel(BrokerState.KEEPS_INBOXES));
         up(1);
     }
 
     private void up(long node) {
-        apply(new Command.NodeUp(node, node, 1, StatesWithInboxes.LEVEL, 0, 100 + node));
+        apply(new Command.NodeUp(node, node, 1, BrokerState.KEEPS_INBOXES, 0, 100 + node));
     }
 
     private void connect(String client) {

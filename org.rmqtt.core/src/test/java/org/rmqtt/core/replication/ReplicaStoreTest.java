@@ -10,7 +10,7 @@ import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InboxPlace;
-import org.rmqtt.state.StatesWithInboxes;
+import org.rmqtt.state.StateObserver;
 import org.rmqtt.wire.CopyChangeProto;
 
 class ReplicaStoreTest {
@@ -39,7 +39,7 @@ class ReplicaStoreTest {
     /** Node 3 is about to replace node 2, and installs a snapshot before it is named. */
     @Test
     void aReplicaThatIsBeingFilledOutlivesASnapshot() {
-        BrokerState state = StatesWithInboxes.create();
+        BrokerState state = new BrokerState(new StateObserver() {}, BrokerState.KEEPS_INBOXES);
         Command.NodeUp first = new Command.NodeUp(1, 1, 1, BrokerState.KEEPS_INBOXES, 0, 101);
         List.of(
                         first,

@@ -16,14 +16,15 @@ import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.core.retain.RetainedMessages.Merged;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Retained messages of several nodes, exchanged by hand. */
 class RetainedCopiesTest {
     private static final long LONG_AGO = System.currentTimeMillis() - RetainedMessages.REMEMBERED_MILLIS - 1000;
 
     private static RetainedMessages node(long id, int max) {
-        RetainedMessages node =
-                new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+        RetainedMessages node = new RetainedMessages(
+                SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
         node.configure(new RetainSettings(max, 1 << 20, 0));
         node.replicate(id);
         return node;

@@ -17,6 +17,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.retain.RetainedMessages.Copy;
 import org.rmqtt.core.retain.RetainedMessages.Merged;
 import org.rmqtt.core.retain.RetainedMessages.Outcome;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Retained messages and the memory that they may take. */
 class RetainedMemoryTest {
@@ -24,7 +25,8 @@ class RetainedMemoryTest {
 
     private final MemoryBudget budget = new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 20);
     private final Counters counters = new Counters(SystemEnvironment.INSTANCE, 1);
-    private final RetainedMessages retained = new RetainedMessages(SystemEnvironment.INSTANCE, budget);
+    private final RetainedMessages retained =
+            new RetainedMessages(SystemEnvironment.INSTANCE, budget, new TopicTrees());
 
     private static Message message(String topic, int bytes) {
         Origin origin = new Origin(Origin.Kind.CUSTOM, 1, "camera", null, null);

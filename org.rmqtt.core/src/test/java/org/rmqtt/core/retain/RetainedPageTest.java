@@ -16,11 +16,12 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.test.support.Seeds;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Pages of retained messages, by topic. */
 class RetainedPageTest {
-    private final RetainedMessages messages =
-            new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+    private final RetainedMessages messages = new RetainedMessages(
+            SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
 
     @BeforeEach
     void fill() {

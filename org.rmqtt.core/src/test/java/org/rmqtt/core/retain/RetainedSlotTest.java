@@ -9,10 +9,11 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.loop.SystemEnvironment;
 import org.rmqtt.core.memory.MemoryBudget;
+import org.rmqtt.topic.tree.TopicTrees;
 
 class RetainedSlotTest {
-    private final RetainedMessages messages =
-            new RetainedMessages(SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30));
+    private final RetainedMessages messages = new RetainedMessages(
+            SystemEnvironment.INSTANCE, new MemoryBudget(SystemEnvironment.INSTANCE, 1 << 30), new TopicTrees());
 
     private Message retain(String topic, int bytes) {
         Message message = new Message(

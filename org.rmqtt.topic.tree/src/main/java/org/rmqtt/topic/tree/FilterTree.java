@@ -2,6 +2,7 @@ package org.rmqtt.topic.tree;
 
 import java.lang.invoke.VarHandle;
 import java.util.function.Consumer;
+import org.rmqtt.api.topic.FilterIndex;
 
 /**
  * Topic filters and what hangs on them; finds those that match a topic name (MQTT 5.0 section 4.7). One thread at a time may
@@ -13,7 +14,7 @@ import java.util.function.Consumer;
  *
  * @param <V> what hangs on a filter
  */
-public final class FilterTree<V> {
+public final class FilterTree<V> implements FilterIndex<V> {
     private static final int SEGMENT_BITS = 8;
     private static final int SEGMENTS = 1 << SEGMENT_BITS;
 
@@ -69,6 +70,7 @@ public final class FilterTree<V> {
     }
 
     /** The value of exactly this filter, or null. */
+    @Override
     public V get(String filter) {
         int kind = kind(filter);
         int levels = levels(filter, kind);
@@ -88,6 +90,7 @@ public final class FilterTree<V> {
     // ---- the writer
 
     /** Sets the value of a filter. Writer only. */
+    @Override
     public void put(String filter, V value) {
         int kind = kind(filter);
         int levels = levels(filter, kind);
@@ -99,6 +102,7 @@ public final class FilterTree<V> {
      *
      * @return the value that was there, and stays; null if there was none
      */
+    @Override
     public V putIfAbsent(String filter, V value) {
         int kind = kind(filter);
         int levels = levels(filter, kind);
@@ -164,6 +168,7 @@ public final class FilterTree<V> {
     }
 
     /** Removes a filter and every path that nothing needs any more. Writer only. */
+    @Override
     public void remove(String filter) {
         int kind = kind(filter);
         int levels = levels(filter, kind);
@@ -186,6 +191,7 @@ public final class FilterTree<V> {
     }
 
     /** How many paths there are. Writer only. */
+    @Override
     public int paths() {
         return paths;
     }
@@ -197,6 +203,7 @@ public final class FilterTree<V> {
      *
      * @param sink gets them; it must not ask this or another tree
      */
+    @Override
     public void match(String topic, Consumer<? super V> sink) {
         int most = deepest;
         long[] path = FilterPath.array(topic, most);

@@ -4,6 +4,7 @@ import static org.rmqtt.topic.tree.LevelBits.levelEnd;
 
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.rmqtt.api.topic.TopicIndex;
 
 /**
  * A tree of topic names, by their levels, with what hangs on them; finds those that a filter matches (MQTT 5.0 section 4.7).
@@ -12,11 +13,12 @@ import java.util.function.Predicate;
  *
  * @param <V> what hangs on a key
  */
-public final class TopicTrie<V> {
+public final class TopicTrie<V> implements TopicIndex<V> {
     private final TrieIndex<V> index = new TrieIndex<>();
     private final TrieBranch<V> root = new TrieBranch<>(null, "", 0, 0);
 
     /** The value of exactly this key, or null. */
+    @Override
     public V get(String key) {
         TrieBranch<V> branch = root;
         for (int start = 0; start <= key.length(); ) {
@@ -32,6 +34,7 @@ public final class TopicTrie<V> {
     }
 
     /** Sets the value of a key. Writer only. */
+    @Override
     public void put(String key, V value) {
         TrieBranch<V> branch = root;
         for (int start = 0; start <= key.length(); ) {
@@ -72,6 +75,7 @@ public final class TopicTrie<V> {
     }
 
     /** Removes a key and every level that nothing needs any more. Writer only. */
+    @Override
     public void remove(String key) {
         TrieBranch<V> branch = root;
         for (int start = 0; start <= key.length(); ) {
@@ -105,6 +109,7 @@ public final class TopicTrie<V> {
      *
      * @return whether the walk came to its end
      */
+    @Override
     public boolean select(String filter, Predicate<? super V> sink) {
         return isEmpty() || select(root, filter, 0, true, sink);
     }
@@ -141,6 +146,7 @@ public final class TopicTrie<V> {
     }
 
     /** All values, in no order. */
+    @Override
     public void forEach(Consumer<? super V> sink) {
         all(root, value -> {
             sink.accept(value);

@@ -22,7 +22,7 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
             "org.rmqtt.session.storage-",
             "org.rmqtt.api-",
             "org.rmqtt.wire-",
-            "org.rmqtt.bridge-",
+            "org.rmqtt.bridge.mqtt-",
             "protobuf-java-",
             "netty-common-",
             "netty-buffer-",

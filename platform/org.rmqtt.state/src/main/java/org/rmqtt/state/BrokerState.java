@@ -9,10 +9,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply.Reason;
+import org.rmqtt.wire.SnapshotEntryProto;
 
 /**
  * The shared state of the broker: which nodes are up, who owns each client id, who subscribes to what, and what is still
@@ -87,7 +88,7 @@ public final class BrokerState {
     }
 
     /** The empty state of a release that knows levels up to this one. */
-    BrokerState(StateObserver observer, int highest) {
+    public BrokerState(StateObserver observer, int highest) {
         this(new StateData(observer), highest);
     }
 
@@ -113,11 +114,10 @@ public final class BrokerState {
         return new BrokerState(StateReader.read(in, observer, highest), highest);
     }
 
-    /** The same, and measures the snapshot. */
-    public static BrokerState read(InputStream in, StateObserver observer, StoreSize size) throws IOException {
-        try (StoreSize.Scan scan = size.scan("snapshot")) {
-            return new BrokerState(StateReader.read(in, observer, LEVEL, scan), LEVEL);
-        }
+    /** The same, and shows each entry to a test first. Once that fails, the clients are discarded and the rest is only shown. */
+    public static BrokerState read(InputStream in, StateObserver observer, Predicate<SnapshotEntryProto> fits)
+            throws IOException {
+        return new BrokerState(StateReader.read(in, observer, LEVEL, fits), LEVEL);
     }
 
     /** Reports changes to another read model from now on. */

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.config.SettingsLog;
 import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.ClaimProto;
 import org.rmqtt.wire.ClientProto;
 import org.rmqtt.wire.CommandProto;
@@ -27,6 +26,7 @@ import org.rmqtt.wire.SetLevelProto;
 import org.rmqtt.wire.SettingChangeProto;
 import org.rmqtt.wire.SubscribeProto;
 import org.rmqtt.wire.UnsubscribeProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** Commands as bytes of the log, command.proto. */
 public final class CommandCodec {

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.rmqtt.state.CommandReply.Grant;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.ClientRecordProto;
 import org.rmqtt.wire.DonorProto;
 import org.rmqtt.wire.InboxPlaceProto;
@@ -20,6 +19,7 @@ import org.rmqtt.wire.ObligationProto;
 import org.rmqtt.wire.SnapshotEndProto;
 import org.rmqtt.wire.SnapshotEntryProto;
 import org.rmqtt.wire.SnapshotHeaderProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * A state as it was at one index, written while further commands are applied. Taking it copies the nodes and the settings, and nothing

@@ -6,12 +6,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.api.cluster.NewerReleaseException;
-import org.rmqtt.core.memory.StateWeight;
-import org.rmqtt.core.memory.StoreSize;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply.Grant;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.ClientRecordProto;
 import org.rmqtt.wire.InboxPlaceProto;
 import org.rmqtt.wire.NodeRecordProto;
@@ -19,6 +17,7 @@ import org.rmqtt.wire.ObligationProto;
 import org.rmqtt.wire.SnapshotEndProto;
 import org.rmqtt.wire.SnapshotEntryProto;
 import org.rmqtt.wire.SnapshotHeaderProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** Reads what {@link StateImage} writes. */
 final class StateReader {
@@ -34,39 +33,23 @@ final class StateReader {
     }
 
     static StateData read(InputStream in, StateObserver observer, int highest) throws IOException {
-        return read(in, observer, highest, new StoreSize().scan("snapshot"));
+        return read(in, observer, highest, entry -> true);
     }
 
-    static StateData read(InputStream in, StateObserver observer, int highest, StoreSize.Scan size) throws IOException {
+    static StateData read(InputStream in, StateObserver observer, int highest, Predicate<SnapshotEntryProto> fits)
+            throws IOException {
         StateReader reader = new StateReader(observer, highest);
         for (SnapshotEntryProto entry = next(in); ; entry = next(in)) {
             if (entry.hasEnd()) {
                 reader.check(entry.getEnd());
                 return reader.data;
             }
-            if (measure(entry, size)) {
+            if (fits.test(entry)) {
                 reader.take(entry);
             } else {
                 reader.data.clients.clear();
             }
         }
-    }
-
-    /** False if the heap is exhausted. */
-    private static boolean measure(SnapshotEntryProto entry, StoreSize.Scan size) {
-        long bytes = 0;
-        if (entry.hasClient()) {
-            ClientRecordProto client = entry.getClient();
-            bytes = StateWeight.SESSION
-                    + StateWeight.client(
-                            client.getClientId(),
-                            client.getExpirySeconds() > 0,
-                            client.getWill().getSerializedSize());
-            for (int i = 0; i < client.getSubscriptionsCount(); i++) {
-                bytes += StateWeight.newSubscription(client.getSubscriptions(i).getText());
-            }
-        }
-        return size.add(bytes, entry.getObligation().getWill().getSerializedSize());
     }
 
     private static SnapshotEntryProto next(InputStream in) throws IOException {

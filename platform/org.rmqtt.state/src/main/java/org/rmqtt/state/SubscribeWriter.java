@@ -3,10 +3,10 @@ package org.rmqtt.state;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
 import java.io.IOException;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.CommandProto;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.SubscribeProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * Writes the most frequent command as the bytes of its protobuf message, with no message in between, as {@link SubscribeReader}

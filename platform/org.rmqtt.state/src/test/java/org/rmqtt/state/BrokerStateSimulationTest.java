@@ -371,7 +371,7 @@ class BrokerStateSimulationTest {
         Set<Long> ids = new HashSet<>();
         for (ClientRecord client : state.clients()) {
             InboxPlace place = client.inbox();
-            if (state.level() < StatesWithInboxes.LEVEL) {
+            if (state.level() < BrokerState.KEEPS_INBOXES) {
                 assertThat(place).isNull();
             } else if (client.expirySeconds() > 0) {
                 assertThat(place).as("%s has an inbox", client.clientId()).isNotNull();

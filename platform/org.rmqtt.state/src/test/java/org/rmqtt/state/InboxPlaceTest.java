@@ -19,7 +19,7 @@ class InboxPlaceTest {
     private static final StateObserver NOBODY = new StateObserver() {};
     private static final int NODES = 4;
 
-    private final BrokerState state = StatesWithInboxes.create();
+    private final BrokerState state = new BrokerState(new StateObserver() {}, BrokerState.KEEPS_INBOXES);
     private long index;
 
     @BeforeEach
@@ -27,7 +27,7 @@ class InboxPlaceTest {
         for (int id = 1; id <= NODES; id++) {
             up(id, id, 0);
         }
-        apply(new Command.SetLevel(StatesWithInboxes.LEVEL));
+        apply(new Command.SetLevel(BrokerState.KEEPS_INBOXES));
         for (int id = 1; id <= NODES; id++) {
             up(id, id, 100 + id);
         }
@@ -38,7 +38,7 @@ class InboxPlaceTest {
     }
 
     private NodeRef up(long node, long instance, long store) {
-        return ((CommandReply.Up) apply(new Command.NodeUp(node, instance, 1, StatesWithInboxes.LEVEL, 0, store)))
+        return ((CommandReply.Up) apply(new Command.NodeUp(node, instance, 1, BrokerState.KEEPS_INBOXES, 0, store)))
                 .node();
     }
 
@@ -184,7 +184,7 @@ class InboxPlaceTest {
             image.writeTo(bytes);
         }
         BrokerState read =
-                BrokerState.read(new ByteArrayInputStream(bytes.toByteArray()), NOBODY, StatesWithInboxes.LEVEL);
+                BrokerState.read(new ByteArrayInputStream(bytes.toByteArray()), NOBODY, BrokerState.KEEPS_INBOXES);
         assertThat(read.client("c").inbox()).isEqualTo(place());
         assertThat(read.copies()).isEqualTo(state.copies()).isEqualTo(Map.of(Set.copyOf(place().copies()), 1));
         assertThat(read.store(2)).isEqualTo(102);
@@ -192,9 +192,9 @@ class InboxPlaceTest {
 
     @Test
     void belowTheLevelTheCommandsAreNotUnderstood() {
-        BrokerState now = StatesWithInboxes.create();
+        BrokerState now = new BrokerState(new StateObserver() {}, BrokerState.KEEPS_INBOXES);
         BrokerState before = new BrokerState(NOBODY, 1);
-        Command up = new Command.NodeUp(1, 1, 1, StatesWithInboxes.LEVEL, 0, 5);
+        Command up = new Command.NodeUp(1, 1, 1, BrokerState.KEEPS_INBOXES, 0, 5);
         NodeRef node = ((CommandReply.Up) now.apply(1, up)).node();
         before.apply(1, up);
         now.apply(2, new Command.Keep(node, List.of(node), List.of()));
@@ -206,7 +206,7 @@ class InboxPlaceTest {
         assertThat(now.store(1))
                 .as("a release before could not read a snapshot with it")
                 .isZero();
-        now.apply(4, new Command.SetLevel(StatesWithInboxes.LEVEL));
+        now.apply(4, new Command.SetLevel(BrokerState.KEEPS_INBOXES));
         assertThat(now.client("c").inbox().copies()).as("it is where it was").containsExactly(1L);
     }
 }

@@ -22,6 +22,7 @@ import org.rmqtt.core.broker.PlainBroker;
 import org.rmqtt.embedded.spi.PluginHost;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 import org.rmqtt.transport.listener.PlainListener;
 
 /**
@@ -156,7 +157,7 @@ public final class Rmqtt implements AutoCloseable {
         Path folder = wanted.folder;
         pluginHost = wanted.shipped.isEmpty() ? null : loadPluginHost();
         boolean authenticates = wanted.shipped.keySet().stream().anyMatch(name -> name.startsWith("rmqtt-auth-"));
-        broker = new PlainBroker(wanted.loops);
+        broker = new PlainBroker(wanted.loops, new TopicTrees());
         journal = folder == null
                 ? null
                 : new DiskJournal(

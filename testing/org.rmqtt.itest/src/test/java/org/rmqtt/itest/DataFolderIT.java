@@ -33,7 +33,8 @@ class DataFolderIT {
     private BrokerProcess broker;
 
     private void open(String name, String clusterId, String password) throws Exception {
-        Path file = BrokerProcess.root().resolve("testing/org.rmqtt.itest/src/test/resources/data-folders/" + name + ".zip");
+        Path file = BrokerProcess.root()
+                .resolve("testing/org.rmqtt.itest/src/test/resources/data-folders/" + name + ".zip");
         try (ZipFile zip = new ZipFile(file.toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
                 Path target = directory.resolve("data").resolve(entry.getName());

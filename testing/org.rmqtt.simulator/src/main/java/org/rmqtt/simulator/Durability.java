@@ -13,14 +13,14 @@ import java.util.regex.Pattern;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.InboxPlace;
 import org.rmqtt.simulator.world.Coverage;
 import org.rmqtt.simulator.world.Publication;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InboxPlace;
 
 /**
  * Checks what the histories seldom show, since only crashes at the right moment would turn it into a loss: that each acknowledged

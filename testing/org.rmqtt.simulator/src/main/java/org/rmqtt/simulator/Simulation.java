@@ -9,13 +9,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.state.Command;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command;
 
 /**
  * One run: a cluster, a workload and a schedule of overlapping faults, all decided by a seed. After the last fault has ended, the

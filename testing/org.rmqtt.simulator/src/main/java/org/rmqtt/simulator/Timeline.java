@@ -5,10 +5,10 @@ import java.util.HashMap;
 import java.util.Map;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.metrics.Counter;
-import org.rmqtt.state.Command;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command;
 
 /**
  * When each node was affected by what. A check uses it to excuse only what a fault has really touched. Times are simulated

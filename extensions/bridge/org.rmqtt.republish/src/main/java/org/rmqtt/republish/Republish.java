@@ -16,7 +16,6 @@ import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.SinkKeys;
 
 /** {@code rmqtt-republish}: an egress bridge to this broker. */
 @Component(
@@ -29,7 +28,7 @@ public final class Republish extends BridgePlugin {
 
     /** Has no bridges until it is configured. */
     public Republish() {
-        super(NAME, SinkKeys.Republish.class);
+        super(NAME, RepublishKeys.Config.class);
     }
 
     @Override

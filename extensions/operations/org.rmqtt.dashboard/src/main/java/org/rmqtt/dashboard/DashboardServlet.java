@@ -1,32 +1,35 @@
 package org.rmqtt.dashboard;
 
+import jakarta.servlet.Servlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URL;
-import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.osgi.service.component.annotations.Component;
 
 /**
- * The files of the dashboard, the page to try the API, and its description. They hold no secrets: what is shown comes from
- * the API, which asks for the token.
+ * Serves the files of the dashboard while the HTTP API is open. They hold no secrets: all data comes from the API, which asks for the token.
  */
+@Component(
+        name = "org.rmqtt.dashboard",
+        service = Servlet.class,
+        property = {
+            "osgi.ds.satisfying.condition.target=(osgi.condition.id=rmqtt.http.api.open)",
+            "osgi.http.whiteboard.servlet.pattern=/dashboard",
+            "osgi.http.whiteboard.servlet.pattern=/dashboard/*",
+            "osgi.http.whiteboard.servlet.pattern="
+        })
 public final class DashboardServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
     private static final Pattern NAME = Pattern.compile("(?:lib/|pages/|lang/)?[A-Za-z][\\w.-]*\\.(html|css|js)");
-
-    private final transient List<Endpoint> endpoints;
-
-    public DashboardServlet(List<Endpoint> endpoints) {
-        this.endpoints = endpoints;
-    }
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -41,11 +44,6 @@ public final class DashboardServlet extends HttpServlet {
                 "Content-Security-Policy", "default-src 'self'; connect-src 'self' ws: wss:; frame-ancestors 'self'");
         response.setCharacterEncoding("UTF-8");
         String file = path.substring("/dashboard/".length());
-        if (file.equals("openapi.json")) {
-            response.setContentType("application/json");
-            response.getOutputStream().write(Json.bytes(OpenApi.of(endpoints)));
-            return;
-        }
         String name = file.isEmpty() ? "index.html" : file;
         Matcher parts = NAME.matcher(name);
         URL found = parts.matches() ? DashboardServlet.class.getResource("/dashboard/" + name) : null;

@@ -2,9 +2,7 @@ package org.rmqtt.dashboard;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.test.support.SourceTree;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -22,6 +20,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.security.Authorizer;
+import org.rmqtt.test.support.SourceTree;
 
 /** The dashboard's language files against each other, and against its source and the broker's. */
 class TranslationsTest {
@@ -120,13 +119,14 @@ class TranslationsTest {
 
     private static List<Path> mainSources() throws IOException {
         List<Path> sources = new ArrayList<>();
-for (Path module : SourceTree.modules()) {
-                Path main = module.resolve("src/main/java");
-                if (Files.isDirectory(main)) {
-                    try (Stream<Path> files = Files.walk(main)) {
-                        files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
-                    }
-}}
+        for (Path module : SourceTree.modules()) {
+            Path main = module.resolve("src/main/java");
+            if (Files.isDirectory(main)) {
+                try (Stream<Path> files = Files.walk(main)) {
+                    files.filter(file -> file.toString().endsWith(".java")).forEach(sources::add);
+                }
+            }
+        }
         return sources;
     }
 

@@ -69,7 +69,7 @@ public final class StateInstaller {
                 inboxes.takeOver(session);
             }
         }
-        RoutingTable table = new RoutingTable(ownNode, loops.size(), registry::get);
+        RoutingTable table = new RoutingTable(ownNode, loops.size(), registry::get, routing.indexes());
         table.fill(state);
         table.whileMoving(() -> {
             routing.replace(table);

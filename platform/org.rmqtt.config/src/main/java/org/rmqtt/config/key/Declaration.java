@@ -5,7 +5,6 @@ import java.lang.annotation.AnnotationFormatError;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.jar.Attributes;
-import java.util.stream.Stream;
 import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.KeySchema;
@@ -13,9 +12,6 @@ import org.rmqtt.api.config.MoreKeys;
 
 /** One clause of the header {@value MoreKeys#HEADER}: a plug-in and its settings interface, which is loaded on first use. Thread-safe. */
 public final class Declaration {
-    /** Names a shipped, self-contained bundle whose package of the same name the checks of a shipped jar may use. */
-    private static final String LIBRARY = "RMQTT-Keys-Library";
-
     private static final String ALWAYS = "configuration=always";
     private static final String LISTED = "configuration=listed";
 
@@ -43,19 +39,11 @@ public final class Declaration {
     }
 
     /** The clauses in the manifest of a jar. */
-    static List<Declaration> of(BundleJar jar, List<? extends BundleJar> libraries) throws IOException {
+    static List<Declaration> of(BundleJar jar, Libraries libraries) throws IOException {
         Attributes headers = jar.headers();
         List<Declaration> all = new ArrayList<>();
         if (headers.getValue(MoreKeys.HEADER) != null) {
-            String name = headers.getValue(LIBRARY);
-            JarClasses classes = new JarClasses(
-                    jar,
-                    libraries.stream()
-                            .filter(each -> name != null && each.name().startsWith(name + "-"))
-                            .findAny()
-                            .map(each -> new LibraryClasses(name, each))
-                            .orElse(null),
-                    headers.getValue("Bundle-ClassPath"));
+            JarClasses classes = libraries.classesOf(jar, headers);
             for (String clause : headers.getValue(MoreKeys.HEADER).split(",")) {
                 all.add(new Declaration(classes, clause, headers.getValue(PluginRegistry.HEADER)));
             }
@@ -87,9 +75,9 @@ public final class Declaration {
         return type;
     }
 
-    /** An entry of the jar, or null. */
+    /** An entry of the jar or of its library, or null. */
     public byte[] resource(String name) throws IOException {
-        return classes.jar.read(name);
+        return classes.entry(name);
     }
 
     /** Throws an {@link IllegalArgumentException} that names the jar if the interface cannot be loaded. */
@@ -107,7 +95,7 @@ public final class Declaration {
                                         .toList()),
                         schema);
             } catch (ClassNotFoundException | RuntimeException | LinkageError | AnnotationFormatError e) {
-                throw unreadable(classes.jar, e);
+                throw unreadable(classes.jar(), e);
             }
         }
         return section;
@@ -115,48 +103,5 @@ public final class Declaration {
 
     static IllegalArgumentException unreadable(BundleJar jar, Throwable cause) {
         return new IllegalArgumentException("failed to read the keys declared in " + jar.name() + ": " + cause, cause);
-    }
-
-    /** Loads from the API, then from one jar and its nested jars, then from what this bundle imports, such as the TOML parser. */
-    private static final class JarClasses extends ClassLoader {
-        private final BundleJar jar;
-
-        /** Null if there is none. */
-        private final LibraryClasses library;
-
-        private final List<LibraryClasses> nested;
-
-        JarClasses(BundleJar jar, LibraryClasses library, String classPath) {
-            super(MoreKeys.class.getClassLoader());
-            this.nested = Stream.ofNullable(classPath)
-                    .flatMap(entries -> Stream.of(entries.split("[,;]")))
-                    .map(String::strip)
-                    .filter(entry -> entry.endsWith(".jar"))
-                    .map(entry -> new LibraryClasses(entry, new BundleJar.Nested(jar, entry)))
-                    .toList();
-            this.library = library;
-            this.jar = jar;
-        }
-
-        @Override
-        protected Class<?> findClass(String name) throws ClassNotFoundException {
-            if (library != null && library.exports(name)) {
-                return library.loadClass(name);
-            }
-            try {
-                byte[] bytes = jar.read(name.replace('.', '/') + ".class");
-                for (int i = 0; bytes == null && i < nested.size(); i++) {
-                    bytes = nested.get(i).bytes(name);
-                }
-                if (bytes != null) {
-                    return defineClass(name, bytes, 0, bytes.length);
-                }
-                return name.startsWith("javax.")
-                        ? ClassLoader.getPlatformClassLoader().loadClass(name)
-                        : Declaration.class.getClassLoader().loadClass(name);
-            } catch (IOException e) {
-                throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
-            }
-        }
     }
 }

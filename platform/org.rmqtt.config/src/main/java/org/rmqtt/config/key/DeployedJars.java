@@ -20,10 +20,12 @@ final class DeployedJars {
     }
 
     private final String directory;
+    private final Libraries libraries;
     private Map<File, Jar> jars = Map.of();
 
     /** Takes the directory, or null for none. */
-    DeployedJars(String directory) {
+    DeployedJars(String directory, Libraries libraries) {
+        this.libraries = libraries;
         this.directory = directory;
     }
 
@@ -59,11 +61,11 @@ final class DeployedJars {
     }
 
     /** A broken jar must not keep the broker from starting, or from accepting edits. */
-    private static Jar read(File file, List<Object> stamp) {
+    private Jar read(File file, List<Object> stamp) {
         BundleJar jar = new BundleJar.Unpacked(file.toPath());
         List<Declaration> declarations;
         try {
-            declarations = Declaration.of(jar, List.of());
+            declarations = Declaration.of(jar, libraries);
         } catch (IOException | IllegalArgumentException e) {
             return new Jar(stamp, List.of(), Declaration.unreadable(jar, e).getMessage());
         }

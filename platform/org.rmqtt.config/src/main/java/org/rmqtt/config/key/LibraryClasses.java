@@ -9,7 +9,7 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
 /** Loads a self-contained bundle. It reads the whole jar at once, because a library has too many classes to open the jar for each. */
-final class LibraryClasses extends ClassLoader {
+final class LibraryClasses extends ClassLoader implements Libraries.Library {
     private final String exported;
     private final BundleJar jar;
     private SoftReference<Map<String, byte[]>> entries = new SoftReference<>(null);
@@ -20,7 +20,8 @@ final class LibraryClasses extends ClassLoader {
         this.jar = jar;
     }
 
-    boolean exports(String className) {
+    @Override
+    public boolean exports(String className) {
         return className.startsWith(exported + ".");
     }
 

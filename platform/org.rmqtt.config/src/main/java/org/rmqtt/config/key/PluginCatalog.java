@@ -34,6 +34,7 @@ public final class PluginCatalog {
     private static final String LIBRARIES = "org.rmqtt.lib.";
 
     private final List<BundleJar> jars;
+    private final Libraries libraries;
     private final DeployedJars deployed;
 
     /** Null until the manifests have been read. */
@@ -50,7 +51,8 @@ public final class PluginCatalog {
                         && !jar.name().startsWith(LIBRARIES)
                         && jar.name().endsWith(".jar"))
                 .toList();
-        deployed = new DeployedJars(pluginsDir);
+        libraries = new Libraries(jars);
+        deployed = new DeployedJars(pluginsDir, libraries);
         deployed.refresh();
     }
 
@@ -142,7 +144,7 @@ public final class PluginCatalog {
             Map<String, Declaration> all = new TreeMap<>();
             for (BundleJar jar : jars) {
                 try {
-                    for (Declaration each : Declaration.of(jar, jars)) {
+                    for (Declaration each : Declaration.of(jar, libraries)) {
                         if (each.sectionName().isEmpty()) {
                             all.put(each.plugin(), each);
                         } else {

@@ -34,6 +34,7 @@ import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Routing one message to the subscribers of its topic on one loop, up to the door of their sessions. */
 @State(Scope.Benchmark)
@@ -64,7 +65,7 @@ public class FanOutBenchmark {
     /** Subscribes everybody. */
     @Setup
     public void subscribe() {
-        RoutingTable table = new RoutingTable(1, 1, clients::get);
+        RoutingTable table = new RoutingTable(1, 1, clients::get, new TopicTrees());
         BrokerState state = new BrokerState(table);
         long index = 1;
         CommandReply up = state.apply(index, new Command.NodeUp(1, 1, BrokerState.FIRST_LEVEL, BrokerState.LEVEL, 1));

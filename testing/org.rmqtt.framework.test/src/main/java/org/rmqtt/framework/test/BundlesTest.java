@@ -63,6 +63,34 @@ class BundlesTest {
     }
 
     @Test
+    void subscriptionsAndRetainedMessagesWorkWithoutTheTopicTreeBundleAndAfterItsUpdate() throws Exception {
+        Bundle tree = Framework.bundle("org.rmqtt.topic.tree");
+        try (Wire subscriber = new Wire(Framework.port());
+                Wire publisher = new Wire(Framework.port())) {
+            assertEquals(0, subscriber.connect("tree-subscriber", true, null, null));
+            assertEquals(0, publisher.connect("tree-publisher", true, null, null));
+            assertEquals(1, subscriber.subscribe("tree/live/#"));
+
+            // this discards the class loader of the indexes that are in use
+            tree.stop();
+            tree.update();
+            try {
+                publisher.retain("tree/retained/a level of more than sixteen characters", "1");
+                publisher.retain("tree/retained/b", "2");
+                assertEquals(1, subscriber.subscribe("tree/+/b"));
+                assertEquals("tree/retained/b=2", subscriber.receive());
+            } finally {
+                tree.start();
+            }
+
+            assertEquals(0, publisher.publish("tree/live/a", "3"));
+            assertEquals("tree/live/a=3", subscriber.receive());
+            assertEquals(1, subscriber.subscribe("tree/retained/b/#"));
+            assertEquals("tree/retained/b=2", subscriber.receive());
+        }
+    }
+
+    @Test
     void aPluginThatIsStoppedLeavesNothingBehind() throws BundleException, IOException {
         Bundle template = Framework.bundle("org.rmqtt.plugin.template");
         template.stop();

@@ -39,7 +39,8 @@ class DashboardSetupIT {
                 .plugin("rmqtt-http-api", "")
                 .start();
         browser = new Browser(
-                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"), directory.resolve("driver.log"));
+                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
+                directory.resolve("driver.log"));
         go("overview");
     }
 

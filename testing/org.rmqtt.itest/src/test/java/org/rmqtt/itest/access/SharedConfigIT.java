@@ -202,7 +202,8 @@ class SharedConfigIT {
     @Test
     void theDashboardChangesAllNodesAndRollsBack() throws Exception {
         try (Browser browser = new Browser(
-                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"), directory.resolve("driver.log"))) {
+                BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures"),
+                directory.resolve("driver.log"))) {
             browser.open("http://127.0.0.1:" + nodes.node(1).httpPort() + "/dashboard/#plugins")
                     .click("//tr[@data-key='" + SYS + "']//button[.='Start']")
                     .click("//dialog//button[.='Start']");

@@ -1,7 +1,7 @@
 package org.rmqtt.itest.arch;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
-import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -9,7 +9,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.test.support.SourceTree;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.AccessTarget.CodeUnitAccessTarget;
 import com.tngtech.archunit.core.domain.JavaAccess;
@@ -18,7 +17,6 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -34,15 +32,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.test.support.SourceTree;
 
 /** The shape of the code: no package cycles, imports in one direction, Netty where it belongs, a core that can be simulated. */
 class ArchitectureIT {
     /** The main classes of every module. */
     private static final JavaClasses ALL = importModules();
 
-    /** The core without its one adapter package. */
-    private static final DescribedPredicate<JavaClass> SIMULATED =
-            resideInAPackage("org.rmqtt.core..").and(resideOutsideOfPackage("org.rmqtt.core.loop.."));
+    /** The core without its one adapter package, and the modules that it runs. */
+    private static final DescribedPredicate<JavaClass> SIMULATED = resideInAnyPackage(
+                    "org.rmqtt.core..", "org.rmqtt.state..", "org.rmqtt.topic.tree..", "org.rmqtt.wire.codec..")
+            .and(resideOutsideOfPackage("org.rmqtt.core.loop.."));
 
     /** Each pattern matches {@code Class.member}, with the class that is accessed or one of its supertypes. */
     private static final Pattern CLOCKS = anyOf(
@@ -75,10 +75,11 @@ class ArchitectureIT {
             "Collections.shuffle\\(List\\)");
 
     private static JavaClasses importModules() {
-                    return new ClassFileImporter()
-                    .importPaths(SourceTree.modules().stream().map(module -> module.resolve("target/classes/org/rmqtt"))
-                            .filter(Files::isDirectory)
-                            .toList());
+        return new ClassFileImporter()
+                .importPaths(SourceTree.modules().stream()
+                        .map(module -> module.resolve("target/classes/org/rmqtt"))
+                        .filter(Files::isDirectory)
+                        .toList());
     }
 
     /** The parameter list is optional in a pattern. */
@@ -88,10 +89,11 @@ class ArchitectureIT {
 
     @Test
     void everyModuleWithCodeIsChecked() throws IOException {
-                    assertThat(SourceTree.modules().stream().filter(module -> Files.isDirectory(module.resolve("src/main/java/org/rmqtt"))))
-                    .isNotEmpty()
-                    .allSatisfy(module -> assertThat(module.resolve("target/classes/org/rmqtt"))
-                            .isDirectory());
+        assertThat(SourceTree.modules().stream()
+                        .filter(module -> Files.isDirectory(module.resolve("src/main/java/org/rmqtt"))))
+                .isNotEmpty()
+                .allSatisfy(module ->
+                        assertThat(module.resolve("target/classes/org/rmqtt")).isDirectory());
     }
 
     @Test
@@ -149,14 +151,14 @@ class ArchitectureIT {
                 .check(ALL);
     }
 
-    /** An inbox works without a cluster, and replication without sessions. Other bundles embed {@code topic}. */
+    /** An inbox works without a cluster, and replication without sessions. */
     @ParameterizedTest
     @CsvSource({
         "env, env",
         "topic, topic",
-        "journal, env|journal|wire",
-        "inbox, env|journal|wire|memory|metrics|routing|delivery|inbox",
-        "replication, env|journal|wire|memory|state|log|inbox|replication"
+        "journal, env|journal",
+        "inbox, env|journal|memory|metrics|routing|delivery|inbox",
+        "replication, env|journal|memory|log|inbox|replication"
     })
     void packagesDependOnLowerOnesOnly(String name, String allowed) {
         noClasses()
@@ -182,7 +184,7 @@ class ArchitectureIT {
     void theStateMachineReadsNoClockAndDoesNoInput() {
         noClasses()
                 .that()
-                .resideInAPackage("org.rmqtt.core.state..")
+                .resideInAPackage("org.rmqtt.state..")
                 .should()
                 .callMethod(System.class, "currentTimeMillis")
                 .orShould()
@@ -191,7 +193,7 @@ class ArchitectureIT {
         // images are written and read beside the state; what applies commands knows of no stream and no thread
         noClasses()
                 .that()
-                .resideInAPackage("org.rmqtt.core.state..")
+                .resideInAPackage("org.rmqtt.state..")
                 .and()
                 .haveNameNotMatching(
                         ".*\\.(StateImage|StateReader|StateData|BrokerState|CommandCodec|CopyCounts|Subscribe(Reader|Writer))")
@@ -236,14 +238,15 @@ class ArchitectureIT {
     @Test
     void theConfigurationBundleNamesNoPlugIn() throws IOException {
         List<String> plugins = new ArrayList<>();
-                    for (Path bnd : SourceTree.modules().stream().map(module -> module.resolve("bnd.bnd"))
-                    .filter(Files::exists)
-                    .toList()) {
-                Files.readAllLines(bnd).stream()
-                        .filter(line -> line.startsWith("RMQTT-Plugin:"))
-                        .forEach(line -> plugins.addAll(
-                                List.of(line.split(":")[1].strip().split("\\s*,\\s*"))));
-            }
+        for (Path bnd : SourceTree.modules().stream()
+                .map(module -> module.resolve("bnd.bnd"))
+                .filter(Files::exists)
+                .toList()) {
+            Files.readAllLines(bnd).stream()
+                    .filter(line -> line.startsWith("RMQTT-Plugin:"))
+                    .forEach(line ->
+                            plugins.addAll(List.of(line.split(":")[1].strip().split("\\s*,\\s*"))));
+        }
         assertThat(plugins).contains("rmqtt-acl", "rmqtt-bridge-ingress-mqtt");
         Pattern named = Pattern.compile(plugins.stream()
                 .flatMap(plugin -> Stream.of(plugin, KeyCatalog.pid(plugin)))
@@ -263,21 +266,70 @@ class ArchitectureIT {
         }
     }
 
+    /** The packages below {@code org.rmqtt} that each one may use, besides the API and itself. */
+    @ParameterizedTest
+    @CsvSource({
+        "transport.., ''",
+        "topic.tree.., ''",
+        "dashboard.., ''",
+        "wire.., ''",
+        "state.., wire",
+        "core.., state|wire",
+        "cluster.grpc.., ''",
+        "cluster.raft.., launcher.file",
+        "http.api.., ''",
+        "message.storage.., session.storage|wire",
+        "bridge, bridge.settings|expression",
+        "bridge.settings, expression"
+    })
+    void modulesMeetInTheApi(String name, String others) {
+        String own = name.endsWith("..") ? name.replace("..", "") : name + "(?=.[A-Z])";
+        noClasses()
+                .that()
+                .resideInAPackage("org.rmqtt." + name)
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|" + own + "|" + others + ")\\.).*")
+                .check(ALL);
+    }
+
     @Test
-    void transportAndCoreMeetInTheApiOnly() {
-        noClasses()
-                .that()
-                .resideInAPackage("org.rmqtt.transport..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("org.rmqtt.core..")
-                .check(ALL);
-        noClasses()
-                .that()
-                .resideInAPackage("org.rmqtt.core..")
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage("org.rmqtt.transport..")
-                .check(ALL);
+    void noBundleCopiesTheCoreOrTheTopicTree() throws IOException {
+        for (Path module : SourceTree.modules()) {
+            Path bnd = module.resolve("bnd.bnd");
+            assertThat(Files.exists(bnd) ? Files.readAllLines(bnd) : List.<String>of())
+                    .as("%s", bnd)
+                    .noneMatch(line -> line.matches("-conditionalpackage.*org.rmqtt.(core|state|topic).*"));
+        }
+    }
+
+    @Test
+    void theBridgeEngineNamesNoBridge() throws IOException {
+        Pattern kind = Pattern.compile("(?i)kafka|pulsar|nats|reduct|influx|gress-|sql");
+        try (JarFile jar = new JarFile(BrokerProcess.bundle("org.rmqtt.bridge").toFile())) {
+            assertThat(jar.getManifest().getMainAttributes().getValue("RMQTT-Keys"))
+                    .doesNotContainPattern(kind);
+            assertThat(jar.stream().map(entry -> entry.getName())).noneMatch(kind.asPredicate());
+        }
+    }
+
+    @Test
+    void theTopLevelHasOnlyTheModulesOfTheDesign() {
+        assertThat(SourceTree.modules().stream()
+                        .map(module ->
+                                SourceTree.root().relativize(module).getName(0).toString()))
+                .containsOnly(
+                        "cnf",
+                        "run",
+                        "org.rmqtt.api",
+                        "org.rmqtt.core",
+                        "org.rmqtt.transport",
+                        "org.rmqtt.topic.tree",
+                        "org.rmqtt.cluster.raft",
+                        "org.rmqtt.cluster.grpc",
+                        "extensions",
+                        "platform",
+                        "sdk",
+                        "testing");
     }
 }

@@ -3,14 +3,12 @@ package org.rmqtt.itest.arch;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.test.support.SourceTree;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.properties.HasAnnotations;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
@@ -18,13 +16,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.platform.commons.annotation.Testable;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.SourceTree;
 
 /** Rules for the tests themselves, so that {@code .ci/run} is repeatable and covers what the docs say it covers. */
 class GateIT {
@@ -32,10 +30,11 @@ class GateIT {
 
     @BeforeAll
     static void importTests() throws IOException {
-                    tests = new ClassFileImporter()
-                    .importPaths(SourceTree.modules().stream().map(module -> module.resolve("target/test-classes"))
-                            .filter(Files::isDirectory)
-                            .toList());
+        tests = new ClassFileImporter()
+                .importPaths(SourceTree.modules().stream()
+                        .map(module -> module.resolve("target/test-classes"))
+                        .filter(Files::isDirectory)
+                        .toList());
     }
 
     @Test

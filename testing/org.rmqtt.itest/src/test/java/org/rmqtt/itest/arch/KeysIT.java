@@ -5,7 +5,6 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.rmqtt.test.support.SourceTree;
 import com.tngtech.archunit.core.domain.JavaAnnotation;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -25,6 +24,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.DeclaredKey;
@@ -36,6 +36,7 @@ import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 import org.rmqtt.config.toml.TomlFile;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.test.support.SourceTree;
 
 /**
  * A key has one source, the settings interface of its component: the loader checks files by the same rule, and the
@@ -43,7 +44,8 @@ import org.rmqtt.itest.fixture.BrokerProcess;
  */
 class KeysIT {
     private static final String METATYPE = "org.osgi.service.metatype.annotations.";
-    private static final String TEMPLATE = "testing/org.rmqtt.itest/src/test/resources/configuration-reference.template";
+    private static final String TEMPLATE =
+            "testing/org.rmqtt.itest/src/test/resources/configuration-reference.template";
 
     /** A clause of the header RMQTT-Keys, which also names the interfaces of plug-ins without Metatype. */
     private static final Pattern KEYS_CLAUSE = Pattern.compile("(rmqtt-[\\w-]+)=(org\\.rmqtt\\.[\\w.$]+)");
@@ -65,14 +67,15 @@ class KeysIT {
     private final List<String> differences = new ArrayList<>();
 
     private static Map<String, Class<?>> interfaces() {
-                    Path[] classes = SourceTree.modules().stream().map(bundle -> bundle.resolve("target/classes"))
-                    .filter(folder -> Files.isDirectory(folder.resolve("org/rmqtt")))
-                    .filter(folder -> !folder.toString().contains("plugin.template"))
-                    .toArray(Path[]::new);
-            return new ClassFileImporter()
-                    .withImportOption(KeysIT::mentionsMetatype).importPaths(classes).stream()
-                            .filter(type -> type.isAnnotatedWith(METATYPE + "Designate"))
-                            .collect(toMap(KeysIT::pid, KeysIT::settings, (a, b) -> a, TreeMap::new));
+        Path[] classes = SourceTree.modules().stream()
+                .map(bundle -> bundle.resolve("target/classes"))
+                .filter(folder -> Files.isDirectory(folder.resolve("org/rmqtt")))
+                .filter(folder -> !folder.toString().contains("plugin.template"))
+                .toArray(Path[]::new);
+        return new ClassFileImporter()
+                .withImportOption(KeysIT::mentionsMetatype).importPaths(classes).stream()
+                        .filter(type -> type.isAnnotatedWith(METATYPE + "Designate"))
+                        .collect(toMap(KeysIT::pid, KeysIT::settings, (a, b) -> a, TreeMap::new));
     }
 
     /** Much faster than importing the class. */
@@ -176,11 +179,12 @@ class KeysIT {
     @Test
     void everyPlugInDeclaresItsKeys() throws IOException {
         StringBuilder manifests = new StringBuilder();
-                    for (Path bnd : SourceTree.modules().stream().map(module -> module.resolve("bnd.bnd"))
-                    .filter(Files::exists)
-                    .toList()) {
-                manifests.append(Files.readString(bnd)).append('\n');
-            }
+        for (Path bnd : SourceTree.modules().stream()
+                .map(module -> module.resolve("bnd.bnd"))
+                .filter(Files::exists)
+                .toList()) {
+            manifests.append(Files.readString(bnd)).append('\n');
+        }
         List<String> declared = KEYS_CLAUSE
                 .matcher(manifests)
                 .results()
@@ -201,7 +205,10 @@ class KeysIT {
     }
 
     @Test
-    void theShippedBridgeExamplesNeedOnlyBeEnabled() throws IOException {
+    void theShippedBridgeExamplesNeedOnlyBeEnabled(@TempDir Path deployed) throws IOException {
+        Files.copy(BrokerProcess.bundle("org.rmqtt.bridge.pulsar"), deployed.resolve("pulsar.jar"));
+        PluginCatalog withPulsar = PluginCatalog.inFolder(
+                BrokerProcess.jar().resolveSibling("export/rmqtt").toString(), deployed.toString());
         try (Stream<Path> all = Files.list(BrokerProcess.root().resolve("config/plugins"))) {
             assertThat(all.filter(file -> file.getFileName().toString().matches("rmqtt-(bridge-|republish).*")))
                     .hasSize(13)
@@ -209,7 +216,8 @@ class KeysIT {
                         String text = Files.readString(file)
                                 .replace("enable = false", "enable = true")
                                 .replaceAll("(?m)^#(?=\\w)", "");
-                        Section keys = PLUGINS.of(file.getFileName().toString().replace(".toml", ""));
+                        Section keys =
+                                withPulsar.of(file.getFileName().toString().replace(".toml", ""));
                         assertThat(keys.schema()
                                         .read(TomlFile.parse("f", text).values())
                                         .findings())
@@ -272,15 +280,16 @@ class KeysIT {
 
     private static ConfigurationReference reference(String template) throws IOException, ClassNotFoundException {
         Map<String, Class<?>> all = new TreeMap<>(INTERFACES);
-                    for (Path bnd : SourceTree.modules().stream().map(module -> module.resolve("bnd.bnd"))
-                    .filter(Files::exists)
-                    .toList()) {
-                Matcher clause = KEYS_CLAUSE.matcher(Files.readString(bnd));
-                while (clause.find()) {
-                    all.put(KeyCatalog.pid(clause.group(1)), Class.forName(clause.group(2)));
-                }
+        for (Path bnd : SourceTree.modules().stream()
+                .map(module -> module.resolve("bnd.bnd"))
+                .filter(Files::exists)
+                .toList()) {
+            Matcher clause = KEYS_CLAUSE.matcher(Files.readString(bnd));
+            while (clause.find()) {
+                all.put(KeyCatalog.pid(clause.group(1)), Class.forName(clause.group(2)));
             }
-        // BridgeKeysTest compares the keys of bridges with their tables in docs/bridges.md
+        }
+        // BridgeKeysIT compares the keys of bridges with their tables in docs/bridges.md
         all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.(bridge\\.(in|e)gress\\..*|republish)"));
         return new ConfigurationReference(template.lines().toList(), all, PLUGINS);
     }

@@ -282,6 +282,9 @@ class ClusterIT {
             for (int node = 1; node <= 3; node++) {
                 Console console = Console.of(nodes.node(node));
                 assertThat(console.get("/status-rmqtt-routes.txt").body()).contains(expected);
+                assertThat(console.get("/rmqtt-topic-tree?prefix=known").body())
+                        .containsSubsequence(
+                                "└─ #", "r2 (node2)", "└─ +", "r1 (node1)", "r3 (node3, as $share/g/known/b)");
                 assertThat(console.get("/status-rmqtt-cluster.txt").body())
                         .contains("node " + node + " is a member")
                         .contains("nodes up: [1, 2, 3]")

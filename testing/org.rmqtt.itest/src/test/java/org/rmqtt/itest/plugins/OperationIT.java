@@ -10,7 +10,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -160,9 +159,8 @@ class OperationIT {
 
     @Test
     void theDashboardIsSmall() throws IOException {
-        try (DirectoryStream<Path> jars =
-                        Files.newDirectoryStream(BrokerProcess.root().resolve("extensions/operations/org.rmqtt.http.api/target"), "*.jar");
-                ZipFile bundle = new ZipFile(jars.iterator().next().toFile())) {
+        try (ZipFile bundle =
+                new ZipFile(BrokerProcess.bundle("org.rmqtt.dashboard").toFile())) {
             assertThat(bundle.stream()
                             .filter(file -> file.getName().startsWith("dashboard/"))
                             // at most one language is loaded

@@ -61,8 +61,20 @@ final class PluginSteps {
         update(stage, stage.pick(CLUSTER_BUNDLES));
     }
 
-    private static void update(Stage stage, String bundle) throws Exception {
+    static void updateTopicTree(Stage stage) throws Exception {
         Node node = stage.anyNode();
+        int before = Files.readString(node.log()).length();
+        update(stage, node, "org.rmqtt.topic.tree");
+        Model.eventually(
+                "the indexes are rebuilt",
+                () -> assertThat(Files.readString(node.log()).substring(before)).contains("Rebuilt the topic indexes"));
+    }
+
+    private static void update(Stage stage, String bundle) throws Exception {
+        update(stage, stage.anyNode(), bundle);
+    }
+
+    private static void update(Stage stage, Node node, String bundle) throws Exception {
         stage.bystander().during(node, () -> {
             node.exec("rmqttd shell update " + bundle + " "
                     + BrokerProcess.bundle(bundle).toUri());

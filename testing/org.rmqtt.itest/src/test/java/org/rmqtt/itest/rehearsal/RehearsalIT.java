@@ -26,6 +26,7 @@ class RehearsalIT {
                     "set-by-shell",
                     "toggle-plugin",
                     "sighup",
+                    "update-topic-tree",
                     "reconfigure-follower",
                     "restart-cluster-bundle",
                     "grow-and-shrink",

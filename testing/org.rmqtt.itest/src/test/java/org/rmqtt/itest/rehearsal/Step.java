@@ -27,6 +27,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
             new Step("update-bundle", 5, any -> true, false, PluginSteps::updateBundle),
+            new Step("update-topic-tree", 2, any -> true, false, PluginSteps::updateTopicTree),
             new Step("restart-cluster-bundle", 4, Deployment::isCluster, false, PluginSteps::restartClusterBundle),
             new Step("update-cluster-bundle", 3, Deployment::isCluster, false, PluginSteps::updateClusterBundle),
             new Step("unload-cluster", 2, Deployment::isContainer, true, PluginSteps::unloadCluster),

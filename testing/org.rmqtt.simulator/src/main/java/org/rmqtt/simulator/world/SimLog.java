@@ -23,12 +23,12 @@ import org.rmqtt.api.cluster.CommandLog.Failure;
 import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.state.Command;
-import org.rmqtt.state.CommandCodec;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandCodec;
 
 /**
  * Stands for Raft: one committed sequence of entries, a leader that needs a majority, elections, followers that lag or install a

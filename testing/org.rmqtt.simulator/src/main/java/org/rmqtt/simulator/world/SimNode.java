@@ -14,6 +14,7 @@ import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** A machine with a disk, and the real broker that runs on it. Its methods do what the framework and the operator do. */
 public final class SimNode {
@@ -53,7 +54,7 @@ public final class SimNode {
         void boot(boolean isStandalone) {
             long salt = dice.next();
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
-            broker = new Broker(process, id, process);
+            broker = new Broker(process, id, process, new TopicTrees());
             broker.memory().setLimit(cluster.settings().memoryBytes());
             attachJournal();
             if (isStandalone) {

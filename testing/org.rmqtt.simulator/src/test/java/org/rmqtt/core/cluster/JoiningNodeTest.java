@@ -13,9 +13,9 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.simulator.kernel.SimExecutor;
 
 /** What happens to others while a node is on its way into the cluster. */
 class JoiningNodeTest {

@@ -14,13 +14,15 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** What becomes of an old message of a store when its node joins others. */
 class RetainedSyncTest {
     private static final long NOTHING_RETAINED = 0;
 
     private final TestNode node = new TestNode(1);
-    private final RetainedMessages retained = new RetainedMessages(node.process, node.broker.memory());
+    private final RetainedMessages retained =
+            new RetainedMessages(node.process, node.broker.memory(), new TopicTrees());
     private long seconds;
     private final RetainedSync sync =
             new RetainedSync(retained, node.cluster.hub, node.loop(), () -> TimeUnit.SECONDS.toNanos(seconds));

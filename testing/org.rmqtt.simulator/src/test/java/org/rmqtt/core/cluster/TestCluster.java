@@ -19,13 +19,13 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.simulator.kernel.Scheduler;
-import org.rmqtt.simulator.kernel.SimExecutor;
-import org.rmqtt.simulator.kernel.SimProcess;
 
 /** Real brokers on one {@link Scheduler}, joined by a {@link TestNet}. Simulated time passes only while a test waits. */
 final class TestCluster {

@@ -20,11 +20,11 @@ import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.peer.PeerHub;
-import org.rmqtt.state.Command;
-import org.rmqtt.state.CommandCodec;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandCodec;
 
 /** A scripted log and network: a test decides when the commands of a node are committed, and which nodes reach each other. */
 final class TestNet {

@@ -16,12 +16,13 @@ import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.session.QueuedPayloads;
 import org.rmqtt.core.session.Session;
-import org.rmqtt.state.Command;
-import org.rmqtt.state.Command.NodeRef;
-import org.rmqtt.state.CommandReply;
 import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.kernel.SimLoop;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.CommandReply;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** A real broker with one loop, in a simulated process. A test drives its sessions with commands, without connections. */
 final class TestNode {
@@ -42,7 +43,7 @@ final class TestNode {
         this.id = id;
         this.scheduler = scheduler;
         process = new SimProcess(scheduler, "node-" + id, 1);
-        broker = new Broker(process, id, process);
+        broker = new Broker(process, id, process, new TopicTrees());
         cluster = broker.cluster();
     }
 

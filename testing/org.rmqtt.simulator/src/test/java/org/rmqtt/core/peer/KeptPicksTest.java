@@ -18,10 +18,10 @@ import org.rmqtt.core.cluster.TestScheduler;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
+import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.simulator.kernel.SimProcess;
 
 /** What becomes of messages whose member of a shared group was at a node that died, on three nodes with real lanes. */
 class KeptPicksTest {

@@ -26,10 +26,10 @@ import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.StateObserver.Gone;
 import org.rmqtt.state.Subscription;
-import org.rmqtt.wire.codec.WireMessages;
 import org.rmqtt.wire.FrameProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.PickProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /** What nodes send each other on their lanes, on three nodes with real states, routing tables and lanes. */
 class LanesTest {

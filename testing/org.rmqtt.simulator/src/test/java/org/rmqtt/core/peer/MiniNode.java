@@ -26,15 +26,16 @@ import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.routing.Share;
+import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.kernel.SimLoop;
+import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.StateObservers;
-import org.rmqtt.simulator.kernel.Scheduler;
-import org.rmqtt.simulator.kernel.SimLoop;
-import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.topic.tree.TopicTrees;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
@@ -75,7 +76,8 @@ final class MiniNode implements PeerItems {
         loop = process.loop(0);
         counters = new Counters(process, 1);
         this.all = all;
-        RoutingTable table = new RoutingTable(id, 1, name -> clients.computeIfAbsent(name, Receiver::new));
+        RoutingTable table =
+                new RoutingTable(id, 1, name -> clients.computeIfAbsent(name, Receiver::new), new TopicTrees());
         routing = new Routing(table);
         nodeDelivery =
                 new NodeDelivery(process, List.of(loop), routing, new MemoryBudget(process, process.maxHeapBytes()));

@@ -7,11 +7,11 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.state.InboxPlace;
 import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.InboxPlace;
 
 /** A long backlog moves in the background, and survives what happens meanwhile. The limits are so low that it takes many seconds. */
 class BackfillTest extends ClusterScenario {

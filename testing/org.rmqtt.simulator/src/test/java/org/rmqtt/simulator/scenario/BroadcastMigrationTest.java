@@ -17,11 +17,11 @@ import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.broadcast.BroadcastNode;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.InnerIds;
 
 /** A broadcast cluster becomes a Raft cluster, one node after the other. */
 class BroadcastMigrationTest extends ClusterScenario {

@@ -20,12 +20,12 @@ import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.KeptProto;
 
 /** Cases that the random simulation meets by chance or not at all. The publisher is on node 1, the subscriber on node 2. */

@@ -14,10 +14,10 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.log.StateReplica;
-import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command.NodeRef;
 
 /** The steps from which scenarios are written. The property {@code rmqtt.narrate} prints what happens. */
 abstract class ClusterScenario {

@@ -12,11 +12,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.state.InboxPlace;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimDisk;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.InboxPlace;
 
 /** Disks that are lost, damaged or outdated. */
 class LostDisksTest extends ClusterScenario {

@@ -11,12 +11,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.cluster.ClusterSettings;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.state.Command;
-import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.Command.NodeRef;
 
 /** Faults that last, and that concern only a part of the cluster. */
 class PartialFaultsTest extends ClusterScenario {

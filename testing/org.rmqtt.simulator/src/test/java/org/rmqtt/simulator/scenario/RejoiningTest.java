@@ -10,10 +10,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaPolicy;
-import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command.NodeRef;
 
 /** Nodes leave a cluster and join it again while their clients stay connected. */
 class RejoiningTest extends ClusterScenario {

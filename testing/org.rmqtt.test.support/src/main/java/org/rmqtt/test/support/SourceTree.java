@@ -17,7 +17,8 @@ public final class SourceTree {
 
     /** The directory that the property {@code rmqtt.root} names, or else the checkout that contains the working directory. */
     public static Path root() {
-        Path start = Path.of(System.getProperty("rmqtt.root", "")).toAbsolutePath().normalize();
+        Path start =
+                Path.of(System.getProperty("rmqtt.root", "")).toAbsolutePath().normalize();
         return Stream.iterate(start, Objects::nonNull, Path::getParent)
                 .filter(directory -> Files.exists(directory.resolve("cnf/pom.xml")))
                 .findFirst()

@@ -15,7 +15,6 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.SinkKeys;
 import org.rmqtt.expression.Values;
 
 /** {@code rmqtt-bridge-egress-http}: posts messages as JSON arrays. */
@@ -30,7 +29,7 @@ public final class HttpEgress extends BridgePlugin {
 
     /** Has no bridges until it is configured. */
     public HttpEgress() {
-        super(NAME, SinkKeys.Http.class);
+        super(NAME, HttpKeys.Http.class);
     }
 
     @Override

@@ -18,7 +18,6 @@ import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.Placeholders;
-import org.rmqtt.bridge.settings.SinkKeys;
 
 /** {@code rmqtt-bridge-egress-influxdb}: writes points through the v1 or v2 API. */
 @Component(
@@ -35,7 +34,7 @@ public final class InfluxEgress extends BridgePlugin {
 
     /** Has no bridges until it is configured. */
     public InfluxEgress() {
-        super(NAME, SinkKeys.Influx.class);
+        super(NAME, HttpKeys.Influx.class);
     }
 
     @Override

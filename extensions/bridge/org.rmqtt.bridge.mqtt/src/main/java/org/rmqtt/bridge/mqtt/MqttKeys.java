@@ -19,6 +19,9 @@ import org.rmqtt.bridge.settings.CommonKeys.Inbound;
 import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 import org.rmqtt.bridge.settings.CommonKeys.TopicName;
+import org.rmqtt.bridge.settings.CommonKeys.TopicTemplate;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The keys of the MQTT bridges. */
 public final class MqttKeys {
@@ -124,7 +127,7 @@ public final class MqttKeys {
                 @Key(
                         name = "entries.#.remote.topic",
                         absent = "${local.topic}",
-                        takes = @Takes(check = RemoteTopic.class)),
+                        takes = @Takes(check = TopicTemplate.class)),
                 @Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
                 @Key(name = "entries.#.remote.retain", type = boolean.class)
             })
@@ -175,13 +178,6 @@ public final class MqttKeys {
         @Override
         public boolean test(String text) {
             return TopicFilter.parse(text).isPresent();
-        }
-    }
-
-    static final class RemoteTopic implements Predicate<String> {
-        @Override
-        public boolean test(String text) {
-            return Placeholders.checkTopic(text, Placeholders.OF_MESSAGE);
         }
     }
 

@@ -15,6 +15,8 @@ import org.rmqtt.bridge.settings.CommonKeys.Inbound;
 import org.rmqtt.bridge.settings.CommonKeys.MessageTemplate;
 import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The keys of the NATS bridges. */
 public final class NatsKeys {

@@ -22,6 +22,8 @@ import org.rmqtt.bridge.settings.CommonKeys.Inbound;
 import org.rmqtt.bridge.settings.CommonKeys.MessageTemplate;
 import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The keys of the Pulsar bridges. They are declared in this bundle so that their files are checked without the optional jar. */
 public final class PulsarKeys {

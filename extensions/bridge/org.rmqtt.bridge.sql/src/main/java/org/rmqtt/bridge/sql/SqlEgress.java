@@ -14,7 +14,6 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.SinkKeys;
 import org.rmqtt.expression.Values;
 
 /** {@code rmqtt-bridge-egress-sql}: inserts each message once. */
@@ -28,7 +27,7 @@ public final class SqlEgress extends BridgePlugin {
 
     /** Has no bridges until it is configured. */
     public SqlEgress() {
-        super(NAME, SinkKeys.Sql.class);
+        super(NAME, SqlKeys.Sql.class);
     }
 
     @Override

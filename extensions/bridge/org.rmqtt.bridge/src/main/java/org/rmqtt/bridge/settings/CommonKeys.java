@@ -19,11 +19,11 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.expression.Expression;
 
 /** The keys that several kinds of bridge have. docs/bridges.md says what they mean. */
-final class CommonKeys {
-    static final String BRIDGE = "bridges.#.";
-    static final String MANY = "2147483647";
-    static final String ALWAYS = "49640d";
-    static final String ONE = "a bridge uses one connection, to preserve message order";
+public final class CommonKeys {
+    public static final String BRIDGE = "bridges.#.";
+    public static final String MANY = "2147483647";
+    public static final String ALWAYS = "49640d";
+    public static final String ONE = "a bridge uses one connection, to preserve message order";
 
     private CommonKeys() {}
 
@@ -60,7 +60,7 @@ final class CommonKeys {
                         name = "dead_letter_topic",
                         takes = @Takes(check = TopicName.class, expected = "a topic without wildcards"))
             })
-    interface All {}
+    public interface All {}
 
     @MoreKeys(
             prefix = BRIDGE,
@@ -82,7 +82,7 @@ final class CommonKeys {
                         takes = @Takes(from = "1", to = "32768")),
                 @Key(name = "forward_bridged", type = boolean.class, absent = "false")
             })
-    interface Queue {}
+    public interface Queue {}
 
     @MoreKeys(
             prefix = BRIDGE,
@@ -93,7 +93,7 @@ final class CommonKeys {
                         takes = @Takes(check = LocalFilter.class, expected = "a topic filter without $share")),
                 @Key(name = "entries.#.local.when", takes = @Takes(check = Condition.class))
             })
-    interface Selection {}
+    public interface Selection {}
 
     @MoreKeys(
             include = Selection.class,
@@ -107,7 +107,7 @@ final class CommonKeys {
                         takes = @Takes(from = "0", to = "65535")),
                 @Key(name = "entries.#.remote.schema", absent = "raw", takes = @Takes(words = {"raw", "json"}))
             })
-    interface Outbound {}
+    public interface Outbound {}
 
     @MoreKeys(
             prefix = BRIDGE,
@@ -122,7 +122,7 @@ final class CommonKeys {
                 @Key(name = "entries.#.local.retain", type = boolean.class),
                 @Key(name = "entries.#.local.allow_empty_forward", type = boolean.class, absent = "true")
             })
-    interface Inbound {}
+    public interface Inbound {}
 
     @MoreKeys(
             prefix = BRIDGE,
@@ -131,7 +131,7 @@ final class CommonKeys {
                 @Key(name = "entries.#.remote.forward_all_publish", type = boolean.class, absent = "false"),
                 @Key(name = "entries.#.remote.properties.*", takes = @Takes(check = MessageTemplate.class))
             })
-    interface Headers {}
+    public interface Headers {}
 
     static final class UniqueNames implements SettingsCheck {
         @Override
@@ -149,10 +149,17 @@ final class CommonKeys {
         }
     }
 
-    static final class TopicName implements Predicate<String> {
+    public static final class TopicName implements Predicate<String> {
         @Override
         public boolean test(String text) {
             return Topics.isValidName(text);
+        }
+    }
+
+    public static final class TopicTemplate implements Predicate<String> {
+        @Override
+        public boolean test(String text) {
+            return Placeholders.checkTopic(text, Placeholders.OF_MESSAGE);
         }
     }
 
@@ -163,7 +170,7 @@ final class CommonKeys {
         }
     }
 
-    static final class MessageTemplate implements Predicate<String> {
+    public static final class MessageTemplate implements Predicate<String> {
         @Override
         public boolean test(String text) {
             return Placeholders.check(text, Placeholders.OF_MESSAGE);
@@ -177,11 +184,18 @@ final class CommonKeys {
         }
     }
 
-    static final class Value implements Predicate<String> {
+    public static final class Value implements Predicate<String> {
         @Override
         public boolean test(String text) {
             return compiles(text, false);
         }
+    }
+
+    /** The tables of the bridges that are enabled. */
+    public static List<Table> enabled(Table settings) {
+        return settings.tables("bridges").stream()
+                .filter(bridge -> bridge.flag("enable"))
+                .toList();
     }
 
     private static boolean compiles(String text, boolean isCondition) {

@@ -45,7 +45,7 @@ public final class Placeholders {
     }
 
     /** Returns true if a text has only these, and throws otherwise; {@code N} stands for a number and {@code NAME} for anything. */
-    static boolean check(String text, String... known) {
+    public static boolean check(String text, String... known) {
         String form = String.join("|", known)
                 .replace(".", "\\.")
                 .replace("NAME", ".+")
@@ -60,7 +60,7 @@ public final class Placeholders {
     }
 
     /** As {@link #check}, for a text that must yield a topic name. */
-    static boolean checkTopic(String text, String... known) {
+    public static boolean checkTopic(String text, String... known) {
         if (check(text, known) && !Topics.isValidName(new Placeholders(text).fill(name -> "x"))) {
             throw new IllegalArgumentException("it must be a topic without wildcards");
         }

@@ -45,7 +45,7 @@ public record ServerUrl(String scheme, String host, int port, String path) {
     }
 
     /** Whether a text is a comma-separated list of addresses that all pass a test. */
-    static boolean areAll(String list, Predicate<ServerUrl> test) {
+    public static boolean areAll(String list, Predicate<ServerUrl> test) {
         return Arrays.stream(list.split(","))
                         .allMatch(text -> parse(text).filter(test).isPresent())
                 && !list.startsWith(",");

@@ -1,6 +1,6 @@
-/** The declared keys of all bridges, and the parsers of their values. The configuration loader loads these classes from the jar. */
+/** The keys that bridges have in common, and the parsers of their values. The configuration loader loads these classes from the jar. */
 @Export
-@Version("2.1.0")
+@Version("2.2.0")
 package org.rmqtt.bridge.settings;
 
 import org.osgi.annotation.bundle.Export;

@@ -37,6 +37,7 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.MetaTypeService;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.access.AccessControl;
@@ -85,8 +86,8 @@ import org.rmqtt.http.api.http.ApiConfig;
 import org.rmqtt.http.api.http.ApiServlet;
 import org.rmqtt.http.api.http.ApiSettings;
 import org.rmqtt.http.api.http.Audit;
-import org.rmqtt.dashboard.DashboardServlet;
 import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.OpenApiServlet;
 import org.rmqtt.http.api.http.RecentRows;
 import org.rmqtt.http.api.http.TokenScope;
 import org.rmqtt.http.api.http.Tokens;
@@ -138,7 +139,7 @@ public final class HttpApi implements ConfigurationListener {
     private final HeapAndLatency heapAndLatency = new HeapAndLatency();
     private final NodeQueries queries;
     private final Endpoints endpoints;
-    private final List<ServiceRegistration<Servlet>> servlets = new ArrayList<>();
+    private final List<ServiceRegistration<?>> servlets = new ArrayList<>();
     private final Health health;
     private final Tokens tokens;
     private final Audit audit;
@@ -442,7 +443,12 @@ public final class HttpApi implements ConfigurationListener {
 
     private void open() {
         serve(new ApiServlet(endpoints.all(), () -> settings, tokens, audit), ApiServlet.ROOT, ApiServlet.ROOT + "/*");
-        serve(new DashboardServlet(endpoints.all()), "/dashboard", "/dashboard/*", "");
+        serve(new OpenApiServlet(endpoints.all()), OpenApiServlet.PATH);
+        // activates the dashboard
+        servlets.add(context.registerService(
+                Condition.class,
+                Condition.INSTANCE,
+                FrameworkUtil.asDictionary(Map.of(Condition.CONDITION_ID, "rmqtt.http.api.open"))));
         // later: it starts a bundle, which is not for the thread that starts this one
         executor.execute(this::openChecks);
     }

@@ -14,11 +14,15 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicy;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.session.storage.redis.RedisJournal;
@@ -57,7 +61,19 @@ public final class MessageStorage implements PluginFigures {
         String node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         Bounds bounds = bounds(properties);
         store = new Store(bounds, archive(properties, node, bounds.memoryBytes() / WAITING_PART), this::offer);
-        store.start();
+    }
+
+    /** The reference is optional, so that an update of the topic tree bundle does not discard the stored messages. */
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    void setIndexes(TopicIndexes indexes) {
+        store.use(indexes);
+    }
+
+    void unsetIndexes(TopicIndexes indexes) {
+        // its index stays in use until there is a successor
     }
 
     private Archive archive(Map<String, Object> properties, String node, long mostWaiting) throws IOException {

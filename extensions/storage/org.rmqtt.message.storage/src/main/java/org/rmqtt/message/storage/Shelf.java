@@ -9,7 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.topic.tree.TopicTrie;
+import org.rmqtt.api.topic.TopicIndex;
 
 /**
  * The messages that are kept, by topic. When there is no room for more, those go first whose lifetime ends first. Confined to one
@@ -17,7 +17,7 @@ import org.rmqtt.topic.tree.TopicTrie;
  */
 final class Shelf {
     /** The newest message of each topic. */
-    private final TopicTrie<Stored> topics = new TopicTrie<>();
+    private TopicIndex<Stored> topics;
 
     private final PriorityQueue<Stored> byEnd = new PriorityQueue<>(
             Comparator.<Stored>comparingLong(each -> each.endMillis).thenComparingLong(each -> each.number));
@@ -28,6 +28,14 @@ final class Shelf {
     private long last;
     private long bytes;
     private long memoryBytes;
+
+    /** Sets the index, before any message is added; or moves the messages to another one. */
+    void use(TopicIndex<Stored> next) {
+        if (topics != null) {
+            topics.forEach(newest -> next.put(newest.topic, newest));
+        }
+        topics = next;
+    }
 
     /** The number of the last message. */
     long last() {

@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.topic.TopicIndexes;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,7 +70,7 @@ final class Store implements MessageStore, AutoCloseable {
     private volatile long memoryBytes;
 
     /**
-     * A store that has not {@linkplain #start begun}.
+     * A store that has not {@linkplain #use started}.
      *
      * @param whenReady run when it has what an earlier process has kept; nobody may use it before
      */
@@ -82,9 +83,14 @@ final class Store implements MessageStore, AutoCloseable {
         thread.setDaemon(true);
     }
 
-    /** Begins; whoever is told that it is ready must know it by now. */
-    void start() {
-        thread.start();
+    /** The first call starts the store, and a later one rebuilds its index. */
+    synchronized void use(TopicIndexes indexes) {
+        if (thread.getState() == Thread.State.NEW) {
+            shelf.use(indexes.newTopicIndex());
+            thread.start();
+        } else {
+            tasks.add(() -> shelf.use(indexes.newTopicIndex()));
+        }
     }
 
     /** Other bounds count from now on. */

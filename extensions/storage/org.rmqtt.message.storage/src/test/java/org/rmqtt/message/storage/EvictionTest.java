@@ -19,6 +19,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Stores 2 MB of messages with 200 KB of memory, on 50 topics in turn. */
 class EvictionTest {
@@ -34,7 +35,7 @@ class EvictionTest {
 
     private void start(Archive archive) {
         store = new Store(new Bounds(1 << 30, 1000, 1000, 0, MEMORY), archive, () -> {});
-        store.start();
+        store.use(new TopicTrees());
     }
 
     private void startOnDisk() {

@@ -20,6 +20,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
+import org.rmqtt.topic.tree.TopicTrees;
 
 /** Who subscribes later gets what was published before, once. */
 class StoreTest {
@@ -31,7 +32,7 @@ class StoreTest {
 
     @BeforeEach
     void begin() {
-        store.start();
+        store.use(new TopicTrees());
     }
 
     @AfterEach
@@ -86,6 +87,15 @@ class StoreTest {
         assertThat(subscribe("c2", "#")).containsExactly("one", "two", "three", "four");
         assertThat(subscribe("c3", "a/1")).containsExactly("one", "four");
         assertThat(subscribe("c4", "none")).isEmpty();
+    }
+
+    @Test
+    void messagesSurviveAChangeOfTheIndex() throws Exception {
+        publish("a/1", "one");
+        publish("a/1", "two");
+        store.use(new TopicTrees());
+        publish("a/2", "three");
+        assertThat(subscribe("c", "a/+")).containsExactly("one", "two", "three");
     }
 
     @Test
@@ -199,7 +209,7 @@ class StoreTest {
                 () -> ready.complete(null));
         // who is told must know the store by then
         assertThat(ready).isNotDone();
-        store.start();
+        store.use(new TopicTrees());
         ready.orTimeout(1, TimeUnit.MINUTES).join();
     }
 

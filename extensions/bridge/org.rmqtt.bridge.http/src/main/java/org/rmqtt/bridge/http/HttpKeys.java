@@ -1,6 +1,5 @@
-package org.rmqtt.bridge.settings;
+package org.rmqtt.bridge.http;
 
-import static org.rmqtt.api.config.Takes.Form.CHOICES;
 import static org.rmqtt.bridge.settings.CommonKeys.BRIDGE;
 
 import java.util.ArrayList;
@@ -13,50 +12,18 @@ import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.http.HttpCalls;
+import org.rmqtt.bridge.settings.CommonKeys;
 import org.rmqtt.bridge.settings.CommonKeys.All;
 import org.rmqtt.bridge.settings.CommonKeys.MessageTemplate;
-import org.rmqtt.bridge.settings.CommonKeys.Outbound;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 import org.rmqtt.bridge.settings.CommonKeys.Selection;
 import org.rmqtt.bridge.settings.CommonKeys.Value;
 
-/** The keys of the SQL, InfluxDB and HTTP bridges, and of {@code rmqtt-republish}. */
-public final class SinkKeys {
-    private static final String TABLE = "[\\p{L}\\w-]{1,63}(\\.[\\p{L}\\w-]{1,63})?";
-    private static final String TABLE_FORM = "a name such as readings or plant.readings";
+/** The keys of the InfluxDB and HTTP bridges. */
+public final class HttpKeys {
     private static final String ASCII = "[ -~]+";
 
-    private SinkKeys() {}
-
-    /** {@code rmqtt-bridge-egress-sql}. */
-    @MoreKeys(
-            include = {All.class, Queue.class, Selection.class},
-            manual = "databases.md#PostgreSQL and MariaDB",
-            checks = SqlCheck.class,
-            prefix = BRIDGE,
-            keys = {
-                @Key(
-                        name = "url",
-                        required = true,
-                        takes =
-                                @Takes(
-                                        pattern = "jdbc:(postgresql|mariadb)://[^@/?;]+/[^?;]+(\\?.*)?",
-                                        expected =
-                                                "jdbc:postgresql://host:port/database or jdbc:mariadb://host:port/database")),
-                @Key(name = "username"),
-                @Key(name = "password"),
-                @Key(
-                        name = "position_table",
-                        absent = "rmqtt_positions",
-                        takes = @Takes(pattern = TABLE, expected = TABLE_FORM)),
-                @Key(
-                        name = "entries.#.remote.table",
-                        absent = "mqtt_messages",
-                        takes = @Takes(pattern = TABLE, expected = TABLE_FORM)),
-                @Key(name = "entries.#.remote.columns.*", takes = @Takes(check = Value.class)),
-                @Key(name = "entries.#.remote.key", type = String[].class, takes = @Takes(CHOICES))
-            })
-    public interface Sql {}
+    private HttpKeys() {}
 
     @MoreKeys(
             prefix = BRIDGE,
@@ -106,27 +73,6 @@ public final class SinkKeys {
             })
     public interface Http {}
 
-    /** {@code rmqtt-republish}. */
-    @MoreKeys(
-            include = {All.class, Queue.class, Outbound.class},
-            manual = "expressions.md#Republish",
-            prefix = BRIDGE,
-            keys = {
-                @Key(
-                        name = "entries.#.remote.topic",
-                        required = true,
-                        takes = @Takes(check = MqttKeys.RemoteTopic.class)),
-                @Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
-                @Key(name = "entries.#.remote.retain", type = boolean.class)
-            })
-    public interface Republish {}
-
-    private static List<Table> enabled(Table settings) {
-        return settings.tables("bridges").stream()
-                .filter(bridge -> bridge.flag("enable"))
-                .toList();
-    }
-
     static final class Url implements Predicate<String> {
         @Override
         public boolean test(String text) {
@@ -134,24 +80,11 @@ public final class SinkKeys {
         }
     }
 
-    static final class SqlCheck implements SettingsCheck {
-        @Override
-        public List<Finding> check(Table settings) {
-            return enabled(settings).stream()
-                    .flatMap(bridge -> bridge.tables("entries").stream())
-                    .filter(entry -> !entry.below("remote.columns").keySet().containsAll(entry.texts("remote.key")))
-                    .map(entry -> Finding.invalid(
-                            entry.path() + "remote.key",
-                            entry.path() + "remote.key must name columns of remote.columns"))
-                    .toList();
-        }
-    }
-
     static final class InfluxCheck implements SettingsCheck {
         @Override
         public List<Finding> check(Table settings) {
             List<Finding> findings = new ArrayList<>();
-            for (Table bridge : enabled(settings)) {
+            for (Table bridge : CommonKeys.enabled(settings)) {
                 bridge.require("database", "bucket").ifPresent(findings::add);
                 // InfluxDB would respond with 400, which makes dead letters of all messages
                 if (bridge.has("bucket")) {
@@ -178,7 +111,7 @@ public final class SinkKeys {
     static final class HttpCheck implements SettingsCheck {
         @Override
         public List<Finding> check(Table settings) {
-            for (Table bridge : enabled(settings)) {
+            for (Table bridge : CommonKeys.enabled(settings)) {
                 for (String name : bridge.below("headers").keySet()) {
                     if (!name.matches("(?i)(?!(connection|content-length|expect|upgrade)$)[\\w.-]+")) {
                         throw bridge.invalid("headers." + name, "this header cannot be set");

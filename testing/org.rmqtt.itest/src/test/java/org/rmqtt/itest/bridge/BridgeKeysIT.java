@@ -1,11 +1,10 @@
-package org.rmqtt.bridge.settings;
+package org.rmqtt.itest.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +18,20 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.bridge.mqtt.TopicLine;
+import org.rmqtt.bridge.settings.Placeholders;
+import org.rmqtt.test.support.SourceTree;
 
-class BridgeKeysTest {
+class BridgeKeysIT {
     /** The keys that the bundle's header declares for a plug-in. */
     static KeySchema schema(String plugin) {
+        String module = "org."
+                + plugin.replaceFirst("(e|in)gress-", "")
+                        .replace("influxdb", "http")
+                        .replace('-', '.');
         try {
-            Matcher clause = Pattern.compile(plugin + "=([\\w.$]+)").matcher(Files.readString(Path.of("bnd.bnd")));
+            Matcher clause = Pattern.compile(plugin + "=([\\w.$]+)")
+                    .matcher(Files.readString(SourceTree.module(module).resolve("bnd.bnd")));
             assertThat(clause.find()).as(plugin).isTrue();
             return KeySchema.of(Class.forName(clause.group(1)));
         } catch (IOException | ClassNotFoundException e) {
@@ -42,7 +49,7 @@ class BridgeKeysTest {
     @ParameterizedTest
     @MethodSource("plugins")
     void theManualNamesEachKeyAndEachDefaultIsAllowed(String plugin) throws IOException {
-        String manual = Files.readString(Path.of("../../../docs/bridges.md"));
+        String manual = Files.readString(SourceTree.root().resolve("docs/bridges.md"));
         List<DeclaredKey> keys =
                 schema(plugin).declared().stream().filter(DeclaredKey::acts).toList();
         assertThat(keys)

@@ -1,20 +1,26 @@
-package org.rmqtt.bridge.settings;
+package org.rmqtt.itest.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.Locale;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.test.support.SourceTree;
 
-class SinkKeysTest {
-    private static KeySchema schema(String kind) throws ClassNotFoundException {
-        return KeySchema.of(Class.forName(SinkKeys.class.getName() + "$" + kind));
+class SinkKeysIT {
+    private static KeySchema schema(String kind) {
+        return BridgeKeysIT.schema(
+                switch (kind) {
+                    case "Republish" -> "rmqtt-republish";
+                    case "Influx" -> "rmqtt-bridge-egress-influxdb";
+                    default -> "rmqtt-bridge-egress-" + kind.toLowerCase(Locale.ROOT);
+                });
     }
 
     @ParameterizedTest
@@ -22,7 +28,7 @@ class SinkKeysTest {
     void theManualNamesEachKey(String kind) throws Exception {
         StringBuilder manual = new StringBuilder();
         for (String section : schema(kind).manual()) {
-            manual.append(Files.readString(Path.of("../../../docs", section.split("#")[0])));
+            manual.append(Files.readString(SourceTree.root().resolve("docs/" + section.split("#")[0])));
         }
         assertThat(schema(kind).declared())
                 .filteredOn(DeclaredKey::acts)

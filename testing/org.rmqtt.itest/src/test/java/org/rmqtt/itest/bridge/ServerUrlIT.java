@@ -1,4 +1,4 @@
-package org.rmqtt.bridge.settings;
+package org.rmqtt.itest.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -6,7 +6,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class ServerUrlTest {
+class ServerUrlIT {
     @ParameterizedTest
     @CsvSource({
         "mqtt, server, WSS://my_broker.:443/mqtt?a=b, true",
@@ -23,7 +23,7 @@ class ServerUrlTest {
         "reductstore, servers, http://a:0, false"
     })
     void theCheckAcceptsWhatALinkCanConnectTo(String kind, String key, String address, boolean isValid) {
-        assertThat(BridgeKeysTest.schema("rmqtt-bridge-egress-" + kind)
+        assertThat(BridgeKeysIT.schema("rmqtt-bridge-egress-" + kind)
                         .read(Map.of("bridges.0." + key, address))
                         .findings())
                 .hasSize(isValid ? 0 : 1);

@@ -1,0 +1,73 @@
+package org.rmqtt.core.client;
+
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.inbox.ReceivedPublishes;
+import org.rmqtt.core.session.BrokerMessages;
+import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.Session;
+
+/** Hands a client's {@code $delayed} messages to the node's scheduler. It has no state of its own. Confined to the session's loop. */
+final class DelayedPublishes {
+    /** The delay of a message without the prefix. */
+    static final long NOW = -1;
+
+    private final LoopContext context;
+    private final Session session;
+    private final PublishRouting routing;
+
+    DelayedPublishes(ClientConnection client, PublishRouting routing) {
+        this.context = client.context();
+        this.session = client.session();
+        this.routing = routing;
+    }
+
+    void publish(Message message, QoS qos, int packetId, long seconds) {
+        if (session.isReplicated()) {
+            routing.inOrder(message, qos, packetId, () -> {
+                if (!schedule(message, qos, packetId, seconds)) {
+                    routing.routeNow(DelayedMessages.asPublished(message), qos, packetId, false);
+                }
+            });
+        } else if (!schedule(message, qos, packetId, seconds)) {
+            routing.route(message, qos, packetId);
+        }
+    }
+
+    /** Schedules or refuses a message; false if it must be routed at once instead. */
+    boolean schedule(Message message, QoS qos, int packetId, long seconds) {
+        boolean isOnReplicas = qos == QoS.EXACTLY_ONCE && session.isReplicated();
+        // with the number that the replicas have, it is recognized if another node accepts it too
+        Message later =
+                isOnReplicas ? message : message.withNumber(context.delivery().nextNumber());
+        Runnable withRecord =
+                qos == QoS.EXACTLY_ONCE && !isOnReplicas ? () -> received().complete(packetId) : null;
+        Ticket durable = new Ticket();
+        durable.add();
+        DelayedMessages.Outcome outcome = BrokerMessages.delay(context, later, seconds, withRecord, durable::settle);
+        if (outcome == DelayedMessages.Outcome.REFUSED) {
+            routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "too many delayed messages are queued");
+        } else if (outcome == DelayedMessages.Outcome.WAITS) {
+            if (isOnReplicas) {
+                received().routed(packetId, received().picks(packetId), durable);
+                durable.whenDone(() -> completeOnReplicas(packetId));
+            }
+            routing.acknowledge(qos, packetId, ReasonCode.SUCCESS, null, durable);
+        }
+        return outcome != DelayedMessages.Outcome.PUBLISH_NOW;
+    }
+
+    /** The message is durable: if its client repeats it on any node, that is only acknowledged. */
+    private void completeOnReplicas(int packetId) {
+        if (!session.isEnded() && session.unreleased().contains(packetId)) {
+            received().complete(packetId);
+        }
+    }
+
+    private ReceivedPublishes received() {
+        return session.inbox().received();
+    }
+}

@@ -1,0 +1,119 @@
+package org.rmqtt.core.client;
+
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PubAck;
+import org.rmqtt.api.packet.PubRec;
+import org.rmqtt.core.delivery.Congestion;
+import org.rmqtt.core.delivery.Routed;
+import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.Session;
+
+/** The last stages of a connection's PUBLISH packets: routes them in order, and acknowledges or refuses them. Confined to the session's loop. */
+final class PublishRouting {
+    private final ClientConnection client;
+    private final LoopContext context;
+    private final Session session;
+    private final Acknowledgements acknowledgements;
+    private final boolean v5;
+
+    /** Created for the first QoS 2 message. */
+    private @Nullable PublishOrder order;
+
+    PublishRouting(ClientConnection client) {
+        this.client = client;
+        this.context = client.context();
+        this.session = client.session();
+        this.acknowledgements = new Acknowledgements(client);
+        this.v5 = client.isV5();
+    }
+
+    /** Whether every packet so far has been acknowledged. */
+    boolean isIdle() {
+        return acknowledgements.isEmpty() && (order == null || order.isEmpty());
+    }
+
+    boolean isAcknowledgementPending(int packetId) {
+        return acknowledgements.awaits(packetId);
+    }
+
+    void route(Message message, QoS qos, int packetId) {
+        if (qos != QoS.EXACTLY_ONCE && (order == null || order.isEmpty())) {
+            routeNow(message, qos, packetId, false);
+        } else {
+            inOrder(message, qos, packetId, () -> routeNow(message, qos, packetId, false));
+        }
+    }
+
+    /** Runs a step after those of earlier messages. With QoS 2, the packet identifier is persisted first. */
+    void inOrder(Message message, QoS qos, int packetId, Runnable step) {
+        PublishOrder.Place place = enqueue(step);
+        if (qos != QoS.EXACTLY_ONCE || session.inbox().received().begin(message, packetId, place)) {
+            place.run();
+        }
+    }
+
+    /** Reserves the next place in the order of this connection. */
+    PublishOrder.Place enqueue(Runnable step) {
+        if (order == null) {
+            order = new PublishOrder(client);
+        }
+        return order.add(step);
+    }
+
+    void routeNow(Message message, QoS qos, int packetId, boolean isRepeat) {
+        if (qos == QoS.EXACTLY_ONCE) {
+            context.delivery().follow(session.inbox().received().picks(packetId));
+        }
+        Routed routed = isRepeat && MessageHeader.isOnce(message)
+                ? context.routeAgain(message)
+                : context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
+        Congestion congestion = context.delivery().congestion();
+        ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
+        Ticket ticket = routed.ticket();
+        if (qos != QoS.AT_MOST_ONCE && message.retain()) {
+            ticket = context.delivery().persistence().awaitJournal(ticket);
+        }
+        if (qos == QoS.EXACTLY_ONCE) {
+            ticket = session.inbox().received().routed(packetId, routed.picked(), ticket);
+        }
+        acknowledge(qos, packetId, reason, null, ticket);
+        if (congestion.holds(!acknowledgements.isEmpty())) {
+            PublishBackpressure.awaitCongestion(client, congestion, acknowledgements);
+        }
+    }
+
+    /** MQTT 3 has no negative acknowledgement: the client gets a positive one, and the message is dropped [MQTT-3.3.5-2]. */
+    void refuse(Message message, QoS qos, int packetId, ReasonCode reason, String detail) {
+        context.counters().add(Counter.PUBLISH_ERROR);
+        context.clientEvents().dropped(session, message, DropReason.REFUSED);
+        if (qos == QoS.EXACTLY_ONCE) {
+            if (v5) {
+                session.unreleased().remove(packetId);
+                session.inbox().received().release(packetId);
+            } else {
+                session.unreleased().add(packetId);
+            }
+        }
+        acknowledge(qos, packetId, v5 ? reason : ReasonCode.SUCCESS, detail, null);
+    }
+
+    /** The QoS is that of the packet, even if an interceptor has changed the message. */
+    void acknowledge(QoS qos, int packetId, ReasonCode reason, @Nullable String detail, @Nullable Ticket ticket) {
+        if (qos == QoS.AT_MOST_ONCE || !client.isOpen()) {
+            return;
+        }
+        var properties = ClientConnection.reasonString(v5 ? detail : null);
+        MqttPacket packet = qos == QoS.AT_LEAST_ONCE
+                ? new PubAck(packetId, reason, properties)
+                : new PubRec(packetId, reason, properties);
+        acknowledgements.send(packet, packetId, ticket);
+    }
+}

@@ -1,0 +1,2 @@
+/** The default implementation of the topic indexes. */
+package org.rmqtt.topic.tree;
