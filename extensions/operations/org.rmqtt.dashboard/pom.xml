@@ -16,7 +16,8 @@
   <dependencies>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.service.component.annotations</artifactId><scope>provided</scope></dependency>
-    <!-- for the dashboard; bnd.bnd takes what it needs of them -->
+    <dependency><groupId>org.osgi</groupId><artifactId>org.osgi.framework</artifactId><scope>provided</scope></dependency>
+    <!-- bnd.bnd takes what it needs of them -->
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>paho-mqtt</artifactId><version>${paho-js.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>${felix.http.servlet-api.version}</version><scope>provided</scope></dependency>

@@ -26,6 +26,10 @@ public final class DefaultPlugins {
             "rmqtt-auth-sql",
             "rmqtt-tenants");
 
+    /** The plug-ins of this project whose jars are not in every distribution. */
+    public static final List<String> OPTIONAL =
+            List.of("rmqtt-auth-ldap", "rmqtt-auth-sql", "rmqtt-bridge-egress-pulsar", "rmqtt-bridge-ingress-pulsar");
+
     private static final Pattern NODE_LOCAL = Pattern.compile("rmqtt-(?:cluster-\\w+|session-storage[\\w-]*)");
 
     private DefaultPlugins() {}

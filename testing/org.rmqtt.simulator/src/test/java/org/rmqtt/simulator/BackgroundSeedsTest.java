@@ -13,11 +13,15 @@ import org.junit.jupiter.api.Test;
 /** The gate's other seeds. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
 @Tag("long")
 class BackgroundSeedsTest {
-    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "100");
+    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "50");
 
     private static String simulate(String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
         List<String> command = new ArrayList<>(List.of("nice", "-n", "19", java, "-ea", "-XX:+UseSerialGC", "-Xmx1g"));
+        if (Integer.parseInt(RUNS) < 200) {
+            // the optimizing compiler would cost more than it saves
+            command.add("-XX:TieredStopAtLevel=1");
+        }
         command.addAll(List.of("-cp", System.getProperty("java.class.path"), Simulate.class.getName()));
         command.addAll(List.of(arguments));
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

@@ -1,6 +1,5 @@
 package org.rmqtt.dashboard;
 
-import jakarta.servlet.Servlet;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -10,21 +9,9 @@ import java.net.URL;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.osgi.service.component.annotations.Component;
 
-/**
- * Serves the files of the dashboard while the HTTP API is open. They hold no secrets: all data comes from the API, which asks for the token.
- */
-@Component(
-        name = "org.rmqtt.dashboard",
-        service = Servlet.class,
-        property = {
-            "osgi.ds.satisfying.condition.target=(osgi.condition.id=rmqtt.http.api.open)",
-            "osgi.http.whiteboard.servlet.pattern=/dashboard",
-            "osgi.http.whiteboard.servlet.pattern=/dashboard/*",
-            "osgi.http.whiteboard.servlet.pattern="
-        })
-public final class DashboardServlet extends HttpServlet {
+/** The files of the dashboard. They hold no secrets: all data comes from the API, which asks for the token. */
+final class DashboardServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
     private static final Map<String, String> TYPES =

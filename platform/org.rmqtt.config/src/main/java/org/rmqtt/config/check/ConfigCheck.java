@@ -128,14 +128,19 @@ public final class ConfigCheck {
         there.addAll(DefaultPlugins.OF_THE_CORE);
 
         sources.main().forEach(file -> print(file, "", this::ofMain));
-        sources.plugins()
-                .forEach((plugin, own) -> own.forEach(file -> print(
-                        file,
-                        started.contains(plugin) ? "" : " (plug-in not started)",
-                        path -> ofPlugin(plugin, path))));
+        sources.plugins().forEach((plugin, own) -> own.forEach(file -> printPlugin(plugin, file)));
         line("plug-ins: " + String.join(", ", started));
         problems.addAll(loaded.problems());
         problems.addAll(StartProblems.of(loaded, new UsabilityCheck(catalog, files, plugin -> false), started, there));
+    }
+
+    private void printPlugin(String plugin, TomlFile file) {
+        if (DefaultPlugins.OPTIONAL.contains(plugin) && catalog.of(plugin) == null) {
+            line(file.name() + " (not checked: the jar of this optional plug-in is not installed)");
+            line("");
+        } else {
+            print(file, started.contains(plugin) ? "" : " (plug-in not started)", path -> ofPlugin(plugin, path));
+        }
     }
 
     /** {@code meanings} gives null for a key that is not known, whose value may be a secret under a wrong name. */

@@ -276,7 +276,7 @@ class ArchitectureIT {
         "state.., wire",
         "core.., state|wire",
         "cluster.grpc.., ''",
-        "cluster.raft.., launcher.file",
+        "cluster.raft.., launcher.file|lib.ratis",
         "http.api.., ''",
         "message.storage.., session.storage|wire",
         "bridge, bridge.settings|expression",

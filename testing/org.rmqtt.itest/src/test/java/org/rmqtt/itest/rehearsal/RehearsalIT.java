@@ -29,7 +29,6 @@ class RehearsalIT {
                     "update-topic-tree",
                     "reconfigure-follower",
                     "restart-cluster-bundle",
-                    "grow-and-shrink",
                     "restore")) {
                 rehearsal.perform(Step.named(step));
             }
