@@ -35,6 +35,9 @@ public final class DelayedMessages {
     /** A place in the row and the timer. */
     private static final int PLACE = 200;
 
+    /** A new primary briefly holds the messages of an inbox three times: as records, parsed, and decoded. */
+    private static final int MIN_CLUSTER_PARTS = 3;
+
     private final Environment env;
     private final MemoryBudget budget;
     private final SessionLoop loop;
@@ -89,6 +92,9 @@ public final class DelayedMessages {
     public interface Replicas {
         /** Whether this node is in a cluster. */
         boolean isOn();
+
+        /** How many nodes the cluster has. */
+        int nodes();
 
         /** Stores a message; {@code done} gets true when it is committed and adopted, or false if the node has left its cluster. */
         void store(Message message, long dueMillis, Consumer<Boolean> done);
@@ -163,7 +169,9 @@ public final class DelayedMessages {
      */
     public Outcome add(Message message, long delaySeconds, Runnable withIt, Runnable whenStored) {
         int weight = PLACE + Weight.of(message);
-        if (!budget.admits(budget.held(Holder.DELAYED), weight, 1)) {
+        // after failures, one node may have to hold the delayed messages of all
+        int parts = replicas == null || !replicas.isOn() ? 1 : Math.max(MIN_CLUSTER_PARTS, replicas.nodes());
+        if (!budget.admits(parts * budget.held(Holder.DELAYED), weight, 1)) {
             budget.notices().notDelayed(message.origin().clientId());
             return immediate ? Outcome.PUBLISH_NOW : Outcome.REFUSED;
         }

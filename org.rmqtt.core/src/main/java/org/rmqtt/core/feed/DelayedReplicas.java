@@ -3,7 +3,6 @@ package org.rmqtt.core.feed;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
@@ -14,6 +13,7 @@ import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.InnerIds;
@@ -28,7 +28,7 @@ final class DelayedReplicas implements DelayedMessages.Replicas {
     private final String clientId;
     private final SessionLoop home;
     private final LoopContexts gate;
-    private final BooleanSupplier isMember;
+    private final Cluster cluster;
     private final Queue<Unstored> queue = new ArrayDeque<>();
 
     /** Null while there is none. */
@@ -36,16 +36,21 @@ final class DelayedReplicas implements DelayedMessages.Replicas {
 
     private record Unstored(Message message, long dueMillis, Consumer<Boolean> done) {}
 
-    DelayedReplicas(long node, SessionLoop home, LoopContexts gate, BooleanSupplier isMember) {
+    DelayedReplicas(long node, SessionLoop home, LoopContexts gate, Cluster cluster) {
         this.clientId = InnerIds.delayed(node);
         this.home = home;
         this.gate = gate;
-        this.isMember = isMember;
+        this.cluster = cluster;
     }
 
     @Override
     public boolean isOn() {
-        return isMember.getAsBoolean();
+        return cluster.acknowledgesForCluster();
+    }
+
+    @Override
+    public int nodes() {
+        return cluster.peerLimit().count() + 1;
     }
 
     @Override

@@ -68,7 +68,7 @@ public final class Feeds {
         this.loop = loops.get(0);
         this.gate = gate;
         this.cluster = cluster;
-        this.delayed = new DelayedReplicas(self, loop, gate, cluster::acknowledgesForCluster);
+        this.delayed = new DelayedReplicas(self, loop, gate, cluster);
     }
 
     /** Where this node stores delayed messages in a cluster. */

@@ -1,13 +1,17 @@
 package org.rmqtt.core.recovery;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -52,6 +56,42 @@ class PersistentDelayedTest {
             binding.use(journal);
             settle();
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 7})
+    void theDelayedMessagesOfAllNodesFitInTheBudgetOfOne(int nodes) throws IOException {
+        DelayedMessages messages = new Process(new MemoryJournal()).messages;
+        messages.configure(Integer.MAX_VALUE, false);
+        messages.replicateTo(new DelayedMessages.Replicas() {
+            @Override
+            public boolean isOn() {
+                return true;
+            }
+
+            @Override
+            public int nodes() {
+                return nodes;
+            }
+
+            @Override
+            public void store(Message message, long dueMillis, Consumer<Boolean> done) {}
+        });
+        Message message = new Message(
+                "t",
+                new byte[4000],
+                QoS.AT_LEAST_ONCE,
+                false,
+                MessageProperties.NONE,
+                new Origin(Origin.Kind.CUSTOM, 1, "c", null, null),
+                0);
+
+        long accepted = 0;
+        while (messages.add(message, 60, null, () -> {}) == DelayedMessages.Outcome.WAITS) {
+            accepted += message.payload().length;
+        }
+
+        assertThat(nodes * accepted).isBetween(1L << 19, 1L << 20);
     }
 
     private void settle() {
