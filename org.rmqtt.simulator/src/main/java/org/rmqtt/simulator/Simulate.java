@@ -24,6 +24,8 @@ public final class Simulate implements Callable<Integer> {
     /** Only the first failures are shrunk, since each takes several runs. */
     private static final int MAX_SHRUNK = 3;
 
+    private static final int PROGRESS_RUNS = 500;
+
     @Option(
             names = "--seed",
             description = "Seed of the first run; it is incremented for each further run. Default: 1.")
@@ -102,6 +104,9 @@ public final class Simulate implements Callable<Integer> {
             if (result.failure() != null) {
                 failed++;
                 report(seed + done, kinds, result, !isVerbose && failed <= MAX_SHRUNK);
+            }
+            if ((done + 1) % PROGRESS_RUNS == 0) {
+                System.err.printf("%d of %d runs done, %d failed%n", done + 1, runs, failed);
             }
         }
         if (showsCoverage) {
