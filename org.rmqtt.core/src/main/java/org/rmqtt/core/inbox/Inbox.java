@@ -108,6 +108,11 @@ public final class Inbox {
         return (log != null || isRecovering) && qos != QoS.AT_MOST_ONCE;
     }
 
+    /** Whether {@link #whenCommitted} would run its action at once. */
+    public boolean isCommitted() {
+        return log == null || !log.isOpen() || log.committed() >= log.position();
+    }
+
     /** Runs an action when all changes until now are committed; at once if there is no log. */
     public void whenCommitted(Runnable action) {
         if (log == null) {

@@ -184,8 +184,8 @@ public final class InboxLoader {
                 return i + 1;
             }
         }
-        // the last one that was sent may be absent
-        return backlog.isEmpty() ? 0 : Math.min(last.getCount(), head);
+        // the last one that was sent may be absent, or its write was still deferred
+        return Math.min(last.getCount(), head);
     }
 
     /** How many entries precede the listed backlog. */

@@ -18,6 +18,9 @@ import org.rmqtt.api.packet.PubRel;
  * the session's loop.
  */
 public final class InflightMessages {
+    /** A queue that overflows or expires faster than the inbox commits would otherwise never send a QoS 2 message. */
+    private static final int MAX_COMMIT_WAITS = 2;
+
     private final Outbound outbound;
     private final OutboundWindow window = new OutboundWindow();
 
@@ -26,6 +29,12 @@ public final class InflightMessages {
     private int quota;
     private long retryNanos;
     private boolean isFinishing;
+
+    /** At most so many entries were dropped after the last commit that {@link #mayStartQos2} has requested. It saturates. */
+    private char uncommittedDrops;
+
+    private byte commitWaits;
+    private boolean isAwaitingCommit;
 
     /** What has still to be sent again on this connection; null if there is nothing. */
     private ArrayDeque<Inflight> resend;
@@ -85,6 +94,39 @@ public final class InflightMessages {
         quota--;
     }
 
+    /** Entries have been dropped from the inbox. */
+    void entriesDropped(int count) {
+        uncommittedDrops = (char) Math.min(Character.MAX_VALUE, (long) uncommittedDrops + count);
+    }
+
+    /**
+     * Whether recovery would find the next queued entry in flight; if not, the queue is drained again after a commit.
+     *
+     * <p>Recovery takes the oldest entries for in flight, as many as the window holds, and a replica may still have entries that were
+     * dropped here. A QoS 2 message that it took for queued could be dropped without PUBREL. The client would then hold the packet
+     * identifier for ever, and discard the next message that has it.
+     */
+    boolean mayStartQos2() {
+        assert quota > 0 && resend == null;
+        if (isAwaitingCommit) {
+            return false;
+        }
+        if (uncommittedDrops >= quota) {
+            uncommittedDrops = 0;
+            if (commitWaits < MAX_COMMIT_WAITS && !session().inbox().isCommitted()) {
+                commitWaits++;
+                isAwaitingCommit = true;
+                session().inbox().whenCommitted(() -> {
+                    isAwaitingCommit = false;
+                    outbound.drain();
+                });
+                return false;
+            }
+        }
+        commitWaits = 0;
+        return true;
+    }
+
     // ---- the connection comes and goes
 
     void attach(ConnectionPolicy.Delivery policy, boolean isV5, int receiveMaximum) {
@@ -113,12 +155,17 @@ public final class InflightMessages {
         if (!session().inbox().isPersistent()) {
             return;
         }
-        List<Inflight> sent = window.inOrder();
         if (outbound.connection() != null) {
-            session().inbox().attached(sent.size() + quota);
-        } else {
-            session().inbox().detached(sent.isEmpty() ? 0 : sent.get(sent.size() - 1).packetId, sent.size());
+            session().inbox().attached(window.size() + quota);
+            // no part of the window counts until this record is committed
+            uncommittedDrops = Character.MAX_VALUE;
+            commitWaits = 0;
+            return;
         }
+        // a released message has no entry by which recovery could find it
+        List<Inflight> sent = window.inOrder();
+        sent.removeIf(inflight -> inflight.state == InflightState.RELEASED);
+        session().inbox().detached(sent.isEmpty() ? 0 : sent.get(sent.size() - 1).packetId, sent.size());
     }
 
     // ---- retransmission
@@ -289,6 +336,7 @@ public final class InflightMessages {
         window.remove(inflight);
         outbound.memory().settled(inflight);
         if (inflight.stored != null) {
+            entriesDropped(inflight.state == InflightState.RELEASED ? 0 : 1);
             inflight.stored.settle();
         }
     }

@@ -290,8 +290,9 @@ public final class Outbound {
         return true;
     }
 
-    private static void settle(InboxEntry entry) {
+    private void settle(InboxEntry entry) {
         if (entry != null) {
+            inflight.entriesDropped(1);
             entry.settle();
         }
     }
@@ -366,6 +367,7 @@ public final class Outbound {
     /** Messages that only the journal had do not reach the client. */
     void droppedUnread(int count) {
         clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, count);
+        inflight.entriesDropped(count);
         if (feed != null) {
             feed.dropped(count);
         }
@@ -376,7 +378,7 @@ public final class Outbound {
             feed.dropped(1);
         }
         SharedCopies.settled(session, entry.share());
-        entry.settle();
+        settle(entry.stored());
         if (debt != null) {
             debt.missed(entry);
         }
@@ -386,7 +388,9 @@ public final class Outbound {
     private boolean mayLeave(InboxEntry kept) {
         return kept == null
                 || kept.packetId() == 0
-                || inflight.window().makePlace(kept.packetId()) && kept.maySend(this::drain);
+                || inflight.window().makePlace(kept.packetId())
+                        && (kept.qos() != QoS.EXACTLY_ONCE || inflight.mayStartQos2())
+                        && kept.maySend(this::drain);
     }
 
     /** Writes what waits, in order, as far as the client takes it. */

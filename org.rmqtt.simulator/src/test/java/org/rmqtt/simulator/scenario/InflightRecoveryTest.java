@@ -1,0 +1,78 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimClient.Published;
+import org.rmqtt.simulator.world.SimCluster;
+
+/** A client that has received a QoS 2 message gets its PUBREL, even if the message expires during a failover. */
+class InflightRecoveryTest extends ClusterScenario {
+    private static final int RECEIVE_MAXIMUM = 4;
+    private static final int EXPIRY_SECONDS = 5;
+
+    private SimClient subscriber;
+    private SimClient publisher;
+
+    private void start(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        subscriber = new SimClient(cluster, "subscriber", false).withMqtt5(RECEIVE_MAXIMUM);
+        connect(subscriber, 1);
+        subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+        publisher = new SimClient(cluster, "publisher", true).withMqtt5(16);
+        connect(publisher, 2);
+    }
+
+    private void publishExpiring() {
+        publisher.publish(new Published("t", "expiring", QoS.EXACTLY_ONCE, false, 0, EXPIRY_SECONDS));
+        until("all messages are acknowledged", publisher::isQuiet);
+    }
+
+    private void cutReplication() {
+        cluster.network().cutLanes(1, 2);
+        cluster.network().cutLanes(1, 3);
+    }
+
+    private void failOverAfterExpiry() {
+        settle();
+        cluster.node(1).losePower();
+        subscriber.drop(false);
+        cluster.scheduler().runFor(2000L * EXPIRY_SECONDS);
+
+        assertThat(connect(subscriber, 2)).isTrue();
+        settle();
+        assertThat(subscriber.isQuiet()).as(subscriber.describe()).isTrue();
+    }
+
+    @Seeded
+    void theFollowerHasMissedTheConnection(long seed) {
+        start(seed);
+        subscriber.disconnect();
+        settle();
+        publishExpiring();
+
+        cutReplication();
+        connect(subscriber, 1);
+
+        failOverAfterExpiry();
+    }
+
+    @Seeded
+    void theFollowerHasMissedTheAcknowledgementsOfEarlierMessages(long seed) {
+        start(seed);
+        subscriber.disconnect();
+        settle();
+        int earlier = 50 * RECEIVE_MAXIMUM;
+        for (int i = 0; i < earlier; i++) {
+            publisher.publish("t", "earlier " + i, QoS.AT_LEAST_ONCE);
+        }
+        publishExpiring();
+
+        connect(subscriber, 1);
+        until("most messages have arrived", () -> subscriber.deliveries().size() >= earlier - 3 * RECEIVE_MAXIMUM);
+        cutReplication();
+
+        failOverAfterExpiry();
+    }
+}
