@@ -65,8 +65,8 @@ record PeerDispatcher(
     }
 
     @Override
-    public void onCopies(CopiesProto copies) {
-        inboxes.onCopies(copies);
+    public void onCopies(CopiesProto copies, Runnable applied) {
+        inboxes.onCopies(copies, applied);
     }
 
     @Override

@@ -101,9 +101,8 @@ final class ItemIntake {
             case RETAINED_REPAIR -> hub.items().onRetainedRepair(node, item.getRetainedRepair());
             case SETTLED -> settled(item.getSettled());
             case COPIES -> {
-                hub.items().onCopies(item.getCopies());
                 more.run();
-                lanes.delivery().persistence().journal().whenKept(done);
+                hub.items().onCopies(item.getCopies(), () -> whenSynced(done));
             }
             case CONTENTS -> hub.items().onContents(node, item.getContents(), lanes.delivery());
             case FOLLOW -> {
@@ -115,6 +114,15 @@ final class ItemIntake {
             default -> LOG.warn("Node {} sent an item of an unknown type", node);
         }
         return 0;
+    }
+
+    /** Any thread. */
+    private void whenSynced(Runnable done) {
+        if (lanes.loop().isInside()) {
+            lanes.delivery().persistence().journal().whenKept(done);
+        } else {
+            lanes.loop().execute(() -> whenSynced(done));
+        }
     }
 
     private long takePick(long node, int lane, PickProto pick, long index, Runnable more, Runnable done)

@@ -35,8 +35,12 @@ public interface PeerItems {
     /** A step of the anti-entropy of retained messages; on the lane's loop. */
     default void onRetainedRepair(long fromNode, RetainedRepairProto step) {}
 
-    /** Changes of inboxes that this node keeps copies of; on the lane's loop. */
-    void onCopies(CopiesProto copies);
+    /**
+     * Changes of inboxes that this node keeps copies of; on the lane's loop.
+     *
+     * @param applied runs on any thread when all changes have been handed to the journal
+     */
+    void onCopies(CopiesProto copies, Runnable applied);
 
     /** A question for what an inbox holds, or a part of the answer; on the lane's loop. */
     void onContents(long fromNode, ContentsProto contents, LoopDelivery delivery);

@@ -58,6 +58,9 @@ public final class ReplicaStore {
         Replica held;
         Replica incoming;
 
+        /** The {@link #incoming} replica if it is complete, and waits to inherit the backlog from a session that surrenders. */
+        Replica heir;
+
         /** Sessions are still to give their records; who waits for them. */
         List<Runnable> surrender;
 
@@ -98,13 +101,20 @@ public final class ReplicaStore {
 
     // ---- what a primary tells
 
-    /** Takes a change; whoever wants to know when it is on the disk asks the journal. */
-    public void take(CopyChangeProto change) {
+    /**
+     * Takes a change; whoever wants to know when it is on the disk asks the journal.
+     *
+     * @return false if the change takes effect only {@link #afterSurrender}, and must not be confirmed earlier
+     */
+    public boolean take(CopyChangeProto change) {
+        boolean[] waits = new boolean[1];
         places.compute(change.getInbox(), (id, known) -> {
             Place place = known == null ? new Place() : known;
             take(place, change);
+            waits[0] = place.heir != null;
             return place.isEmpty() ? null : place;
         });
+        return !waits[0];
     }
 
     private void take(Place place, CopyChangeProto change) {
@@ -139,15 +149,39 @@ public final class ReplicaStore {
 
         apply(change, into);
         if (into == place.incoming && change.getWhole()) {
-            supersede(place, into.records, now);
-            place.held = into;
-            place.incoming = null;
+            if (place.surrender != null && lacksEntries(into.records)) {
+                // the new primary may count on this node for the backlog, which its previous session still has
+                place.heir = into;
+            } else {
+                completeIncoming(place, now);
+            }
+        }
+    }
+
+    private static boolean lacksEntries(RecordSet records) {
+        return records.next(RecordKind.ABSENT, 1) != RecordSet.NONE;
+    }
+
+    private void completeIncoming(Place place, InboxPlace now) {
+        supersede(place, place.incoming.records, now);
+        place.held = place.incoming;
+        place.incoming = null;
+    }
+
+    /** The last session has surrendered. If the term has ended meanwhile, its records stay the replica. */
+    private void completeHeir(Place place) {
+        Replica heir = place.heir;
+        place.heir = null;
+        ClientRecord client = heir == null || heir != place.incoming ? null : clients.apply(heir.clientId);
+        InboxPlace now = client == null ? null : client.inbox();
+        if (now != null && now.id() == heir.id && now.term() == heir.term) {
+            completeIncoming(place, now);
         }
     }
 
     /** Completes a new set with the backlog of the replica that this node holds, and drops that. */
     private void supersede(Place place, RecordSet records, InboxPlace now) {
-        if (place.held != null && records.next(RecordKind.ABSENT, 1) != RecordSet.NONE) {
+        if (place.held != null && lacksEntries(records)) {
             records.inherit(
                     place.held.records, place.held.term == now.term() ? Long.MAX_VALUE : now.validUpTo(ownNode));
         }
@@ -224,10 +258,14 @@ public final class ReplicaStore {
             }
             if (held != null && place.held != null && place.held.term > held.term) {
                 // the next primary has been quicker
+                assert !lacksEntries(place.held.records) : "the only records of a backlog may be dropped";
                 drop(held);
             } else if (held != null) {
                 drop(place.held);
                 place.held = held;
+            }
+            if (place.surrender == null) {
+                completeHeir(place);
             }
             return place.isEmpty() ? null : place;
         });

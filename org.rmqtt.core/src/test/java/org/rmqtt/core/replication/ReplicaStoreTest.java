@@ -2,6 +2,12 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordKind;
+import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.wire.CopyRecordProto;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptProto;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -36,9 +42,45 @@ class ReplicaStoreTest {
         assertThat(store.size()).isZero();
     }
 
-    /** Node 3 is about to replace node 2, and installs a snapshot before it is named. */
+    /** The session has moved from node 1 to node 2, which has only the numbers of the backlog and is quicker than node 1's loop. */
     @Test
-    void aReplicaThatIsBeingFilledOutlivesASnapshot() {
+    void aReplicaThatArrivesBeforeTheSurrenderInheritsTheBacklog() {
+        BrokerState state = stateWithClientOnNode1();
+        InboxPlace before = state.client("c").inbox();
+        Command.NodeRef second =
+                state.nodes().stream().filter(node -> node.id() == 2).findAny().orElseThrow();
+        state.apply(state.appliedIndex() + 1, new Command.Claim(second, "c", 2, false, 100, null, 10, 0));
+        InboxPlace place = state.client("c").inbox();
+        NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
+        RecordSet records = RecordSet.empty(journal, Owner.ofInbox(place.id()));
+        records.add(CopyRecordProto.newBuilder()
+                .setNumber(1)
+                .setRecord(KeptProto.newBuilder()
+                        .setEntry(KeptEntryProto.newBuilder().setPacketId(1))
+                        .build()
+                        .toByteString())
+                .build());
+        ReplicaStore first = new ReplicaStore(1, journal, state::client, Runnable::run);
+        first.expect(place.id());
+
+        boolean mayConfirm = first.take(CopyChangeProto.newBuilder()
+                .setInbox(place.id())
+                .setTerm(place.term())
+                .setClientId("c")
+                .setBegin(ReplicaStore.ANEW)
+                .addRecords(CopyRecordProto.newBuilder().setNumber(1).addAllBacklog(List.of(1L, 1L)))
+                .setWhole(true)
+                .build());
+        first.surrendered(place.id(), new Replica("c", place.id(), before.term(), records));
+
+        assertThat(mayConfirm).isFalse();
+        assertThat(first.held()).singleElement().satisfies(replica -> {
+            assertThat(replica.term).isEqualTo(place.term()).isGreaterThan(before.term());
+            assertThat(replica.records.get(1).kind()).isEqualTo(RecordKind.ENTRY);
+        });
+    }
+
+    private static BrokerState stateWithClientOnNode1() {
         BrokerState state = StatesWithInboxes.create();
         Command.NodeUp first = new Command.NodeUp(1, 1, 1, BrokerState.KEEPS_INBOXES, 0, 101);
         List.of(
@@ -48,6 +90,13 @@ class ReplicaStoreTest {
                         new Command.NodeUp(2, 2, 1, BrokerState.KEEPS_INBOXES, 0, 102),
                         new Command.Claim(new Command.NodeRef(1, 1), "c", 1, false, 100, null, 10, 0))
                 .forEach(command -> state.apply(state.appliedIndex() + 1, command));
+        return state;
+    }
+
+    /** Node 3 is about to replace node 2, and installs a snapshot before it is named. */
+    @Test
+    void aReplicaThatIsBeingFilledOutlivesASnapshot() {
+        BrokerState state = stateWithClientOnNode1();
         InboxPlace place = state.client("c").inbox();
         assertThat(place.isDroppedBy(3)).isTrue();
         ReplicaStore third =

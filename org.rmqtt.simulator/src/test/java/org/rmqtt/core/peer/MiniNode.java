@@ -321,8 +321,9 @@ final class MiniNode implements PeerItems {
     }
 
     @Override
-    public void onCopies(CopiesProto copies) {
+    public void onCopies(CopiesProto copies, Runnable applied) {
         // nothing is kept here
+        applied.run();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package org.rmqtt.core.cluster.failover;
 
+import java.util.concurrent.atomic.AtomicInteger;
+import org.rmqtt.wire.CopyChangeProto;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -566,9 +568,21 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     // ---- what other nodes say
 
-    /** Another node has sent changes of the copies that this one keeps. */
-    public void onCopies(CopiesProto changes) {
-        changes.getChangesList().forEach(store::take);
+    /** See {@link org.rmqtt.core.peer.PeerItems#onCopies}. */
+    public void onCopies(CopiesProto changes, Runnable applied) {
+        AtomicInteger open = new AtomicInteger(1);
+        Runnable settle = () -> {
+            if (open.decrementAndGet() == 0) {
+                applied.run();
+            }
+        };
+        for (CopyChangeProto change : changes.getChangesList()) {
+            if (!store.take(change)) {
+                open.incrementAndGet();
+                store.afterSurrender(change.getInbox(), settle);
+            }
+        }
+        settle.run();
         if (changes.getResendTo() != 0) {
             onLoops(loop -> loop.resend(changes.getResendTo()));
         }
