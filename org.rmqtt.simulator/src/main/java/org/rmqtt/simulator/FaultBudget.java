@@ -1,5 +1,9 @@
 package org.rmqtt.simulator;
 
+import java.util.List;
+import org.rmqtt.core.state.ClientRecord;
+import org.rmqtt.core.state.Command;
+import org.rmqtt.core.state.InboxPlace;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.Set;
@@ -13,11 +17,38 @@ final class FaultBudget {
     private final SimCluster cluster;
     private final Timeline timeline;
     private BooleanSupplier isDiskRepaired = () -> true;
+    private long lostDisk;
     private boolean isClockWrong;
 
     FaultBudget(SimCluster cluster, Timeline timeline) {
         this.timeline = timeline;
         this.cluster = cluster;
+        cluster.log().onCommit(this::onCommit);
+    }
+
+    /**
+     * A session that begins while the node with the lost disk is the only one up has no other replica. Nothing is acknowledged for it
+     * until it has, but the broker rightly reports that it continues with untrusted records.
+     */
+    private void onCommit(Command command) {
+        if (command instanceof Command.Claim claim && !isDiskRepaired()) {
+            InboxPlace place = place(claim.clientId());
+            if (place != null && place.isAsBegun() && place.copies().equals(List.of(lostDisk))) {
+                cluster.expectSalvage(claim.clientId(), true);
+            }
+        } else if (command instanceof Command.Keep keep) {
+            for (Command.Inbox inbox : keep.inboxes()) {
+                InboxPlace place = place(inbox.clientId());
+                if (place != null && place.copies().size() > 1) {
+                    cluster.expectSalvage(inbox.clientId(), false);
+                }
+            }
+        }
+    }
+
+    private InboxPlace place(String clientId) {
+        ClientRecord client = cluster.log().state().client(clientId);
+        return client == null ? null : client.inbox();
     }
 
     /** The kinds for which a node without a cluster has no remedy, given the other kinds of its run. */
@@ -44,6 +75,7 @@ final class FaultBudget {
             return false;
         }
         cluster.expectDamage();
+        lostDisk = node.id();
         timeline.add(Timeline.Event.DISK_LOSS, node.id());
         long store = store(node);
         SimProcess process = node.process();

@@ -1,5 +1,7 @@
 package org.rmqtt.simulator.world;
 
+import java.util.Set;
+import java.util.TreeSet;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -27,6 +29,7 @@ public final class SimCluster {
     private final SimLog log;
     private final List<SimNode> nodes;
     private final Coverage coverage = new Coverage();
+    private final Set<String> expectedSalvages = new TreeSet<>();
     private Consumer<String> narrator;
     private long connections;
     private boolean expectsDamage;
@@ -98,11 +101,25 @@ public final class SimCluster {
                 || template.contains("Journal compaction failed")
                 || template.contains("gracefully timed out")
                 || expectsWrongClock && template.contains("ahead of the leader's")
-                || expectsLoss && template.startsWith("Session {}");
+                || expectsLoss && template.startsWith("Session {}")
+                || level == Level.ERROR && isExpectedSalvage(text.get());
         boolean isDamage = template.contains("not trusted as a replica")
                 || level == Level.ERROR && DAMAGE.matcher(text.get()).find();
         if (isDamage ? !expectsDamage : level == Level.ERROR && (cause != null || !isEnvironment)) {
             scheduler.fail(new AssertionError(scheduler.currentThread() + " logged an error: " + text.get(), cause));
+        }
+    }
+
+    private boolean isExpectedSalvage(String line) {
+        return expectedSalvages.stream().anyMatch(id -> line.contains("Session " + id + " may have lost messages"));
+    }
+
+    /** Sets whether a node may report that one session continues with the records of a damaged storage. */
+    public void expectSalvage(String clientId, boolean isExpected) {
+        if (isExpected) {
+            expectedSalvages.add(clientId);
+        } else {
+            expectedSalvages.remove(clientId);
         }
     }
 
