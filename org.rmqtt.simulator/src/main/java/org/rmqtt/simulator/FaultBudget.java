@@ -1,5 +1,6 @@
 package org.rmqtt.simulator;
 
+import java.util.TreeSet;
 import java.util.List;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
@@ -16,6 +17,10 @@ import org.rmqtt.simulator.world.SimNode;
 final class FaultBudget {
     private final SimCluster cluster;
     private final Timeline timeline;
+
+    /** The sessions that have not had two complete replicas since the last disk was lost. */
+    private final Set<String> degraded = new TreeSet<>();
+
     private BooleanSupplier isDiskRepaired = () -> true;
     private long lostDisk;
     private boolean isClockWrong;
@@ -23,14 +28,33 @@ final class FaultBudget {
     FaultBudget(SimCluster cluster, Timeline timeline) {
         this.timeline = timeline;
         this.cluster = cluster;
-        cluster.log().onCommit(this::onCommit);
+        cluster.log().onCommit(this::expectSalvages);
+        cluster.log().onCommit(command -> updateDegraded());
+    }
+
+    /** A new replica is named before it has the backlog, which may be on one disk until the backfill ends. */
+    private void updateDegraded() {
+        if (isDiskRepaired()) {
+            degraded.removeIf(clientId -> {
+                InboxPlace place = place(clientId);
+                return place == null || (place.copies().size() > 1 && !place.isBackfilling());
+            });
+        } else {
+            degradeAll();
+        }
+    }
+
+    private void degradeAll() {
+        cluster.log().state().clients().stream()
+                .filter(client -> client.inbox() != null)
+                .forEach(client -> degraded.add(client.clientId()));
     }
 
     /**
      * A session that begins while the node with the lost disk is the only one up has no other replica. Nothing is acknowledged for it
      * until it has, but the broker rightly reports that it continues with untrusted records.
      */
-    private void onCommit(Command command) {
+    private void expectSalvages(Command command) {
         if (command instanceof Command.Claim claim && !isDiskRepaired()) {
             InboxPlace place = place(claim.clientId());
             if (place != null && place.isAsBegun() && place.copies().equals(List.of(lostDisk))) {
@@ -71,11 +95,13 @@ final class FaultBudget {
         boolean isRedundant = cluster.settings().policy().minReplicas()
                         >= Math.min(2, cluster.nodes().size())
                 && cluster.log().state().copies().keySet().stream().allMatch(nodes -> nodes.size() > 1);
-        if (!node.isReady() || !isRedundant || !isDiskRepaired.getAsBoolean()) {
+        updateDegraded();
+        if (!node.isReady() || !isRedundant || !isDiskRepaired.getAsBoolean() || !degraded.isEmpty()) {
             return false;
         }
         cluster.expectDamage();
         lostDisk = node.id();
+        degradeAll();
         timeline.add(Timeline.Event.DISK_LOSS, node.id());
         long store = store(node);
         SimProcess process = node.process();
