@@ -180,13 +180,29 @@ public final class ObligationRunner implements StateObserver {
                             Math.min(wait, LONGEST_WAIT_MILLIS),
                             TimeUnit.MILLISECONDS);
         } else if (obligation.isWill()) {
-            publish(obligation, publisher);
+            publishUnlessCancelled(obligation, publisher);
         } else {
             submit(
                     new Command.Expired(log.node(), obligation.clientId(), obligation.epoch(), env.currentTimeMillis()),
                     publisher.loop(),
                     () -> await(obligation, publisher));
         }
+    }
+
+    /**
+     * The delay has passed, but this node may not have applied the claim of a client that has reconnected in time. A command
+     * without an effect returns only when it has.
+     */
+    private void publishUnlessCancelled(Obligation will, WillPublisher publisher) {
+        SessionLoop loop = publisher.loop();
+        // no obligation has the id 0
+        log.submit(new Command.Done(log.node(), 0), reply -> {
+            if (reply instanceof CommandReply.Refused) {
+                loop.schedule(() -> await(will, publisher), RETRY_MILLIS, TimeUnit.MILLISECONDS);
+            } else if (will.equals(open.get(will.id()))) {
+                loop.execute(() -> publish(will, publisher));
+            }
+        });
     }
 
     /** No claim discards a will that is due; but a DISCONNECT that has come does, even if nobody has read that yet. */
