@@ -284,6 +284,7 @@ final class History {
         boolean spansConnections = subscriber.isDurable()
                 && sent.publisher().isDurable()
                 && !sent.isRefused()
+                && !sent.mayHaveMissedRefusal()
                 && !mayExpire(sent.message())
                 && subscriber.subscriptionHistory().stream().anyMatch(period -> covers(period, sent));
         return Stream.concat(

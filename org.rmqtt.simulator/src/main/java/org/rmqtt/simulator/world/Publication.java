@@ -16,6 +16,8 @@ public final class Publication {
     private long acknowledgingNode;
     private boolean isRetransmitted;
     private boolean isRefused;
+    private boolean wasRefusable;
+    private boolean mayHaveMissedRefusal;
 
     Publication(SimClient publisher, Published message, long sentMillis) {
         this.publisher = publisher;
@@ -26,12 +28,15 @@ public final class Publication {
         this.lastReadMillis = sentMillis;
     }
 
-    void onRead(long millis) {
+    /** A broker has read it; {@code isRefusable} if its storage was unwritable, and the protocol has reason codes. */
+    void onRead(long millis, boolean isRefusable) {
+        wasRefusable |= isRefusable;
         lastReadMillis = millis;
     }
 
     void onRetransmitted() {
         isRetransmitted = true;
+        mayHaveMissedRefusal |= wasRefusable;
     }
 
     void onAcknowledged(long node, long millis) {
@@ -96,5 +101,10 @@ public final class Publication {
     /** Whether a broker has refused it with a reason code. An earlier transmission may have been delivered all the same. */
     public boolean isRefused() {
         return isRefused;
+    }
+
+    /** Whether a broker with unwritable storage has read it from a connection that ended before the answer arrived. */
+    public boolean mayHaveMissedRefusal() {
+        return mayHaveMissedRefusal;
     }
 }

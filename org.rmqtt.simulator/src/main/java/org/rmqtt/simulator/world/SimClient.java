@@ -428,7 +428,8 @@ public final class SimClient {
                 message.expirySeconds() == MessageProperties.NO_EXPIRY
                         ? MessageProperties.NONE
                         : MessageProperties.NONE.withExpiry(message.expirySeconds()));
-        write(packet, () -> outgoing.publication.onRead(now()));
+        SimNode node = cluster.node(visit().node);
+        write(packet, () -> outgoing.publication.onRead(now(), isMqtt5() && node.isStorageFull()));
     }
 
     /** The text of a payload, without its padding. */
