@@ -36,7 +36,6 @@ import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
 import org.rmqtt.core.replication.ReplicaJournal;
 import org.rmqtt.core.session.ClusterSide;
-import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionReaper;
 import org.rmqtt.core.state.BrokerState;
@@ -130,6 +129,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
         this.probe = new CommitProbe(env, replica, parts.log());
         parts.side().followLog(hub::applied, heartbeat::catchUp);
+        parts.side().setInboxes(standalone);
         RetainedCopies copies = new RetainedCopies(env, parts.retained(), parts.counters());
         hub.start(
                 new PeerDispatcher(
@@ -244,7 +244,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
 
     /** The last step of leaving: continues with a standalone log and these sessions. */
     void becomeStandalone(List<Imports.Session> staying) {
-        parts.side().setInboxes(Inboxes.NONE);
+        parts.side().setInboxes(standalone);
         standalone.reset(staying);
         hub.leave();
         Set<String> stay =

@@ -1,5 +1,6 @@
 package org.rmqtt.core.cluster;
 
+import org.rmqtt.core.session.Inboxes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -24,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The state and the log of this node while it is in no cluster. Confined to the cluster's thread, except for {@link #read} and the public methods. */
-final class StandaloneLog implements StandaloneState {
+final class StandaloneLog implements StandaloneState, Inboxes {
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.LOGGER);
     private static final long LOOPS_MILLIS = 10_000;
 
@@ -37,7 +38,7 @@ final class StandaloneLog implements StandaloneState {
     private volatile BrokerState readable;
 
     private NodeRef self;
-    private boolean isSealed;
+    private volatile boolean isSealed;
 
     /** Sessions with epochs up to this one are from an earlier process, and their clients have not returned. */
     private long unclaimedUpTo;
@@ -54,6 +55,13 @@ final class StandaloneLog implements StandaloneState {
     /** Reads the state while nothing is applied; any thread. */
     void read(Consumer<BrokerState> reader) {
         log.execute(() -> reader.accept(readable));
+    }
+
+    /** A later connection may have come and gone before a claim gets its session. */
+    @Override
+    public boolean isDisowned(String clientId) {
+        BrokerState current = isSealed ? null : readable;
+        return current != null && current.client(clientId) == null;
     }
 
     void persistWith(PersistentClients clients) {

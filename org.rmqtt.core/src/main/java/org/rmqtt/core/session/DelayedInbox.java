@@ -76,7 +76,7 @@ public final class DelayedInbox implements DelayedMessages.Adopter {
             stored.remove(numbers.remove(record));
             // a node that leaves its cluster stops waiting for receivers: the next primary republishes the message
             boolean isLeaving = session.isReplicated()
-                    && session.context().services().cluster().inboxes() == Inboxes.NONE;
+                    && !session.context().services().cluster().inboxes().areReplicated();
             if (!session.isEnded() && !isLeaving) {
                 session.inbox().dropDelayed(record);
             }

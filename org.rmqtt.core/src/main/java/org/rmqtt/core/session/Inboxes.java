@@ -7,6 +7,11 @@ public interface Inboxes {
     /** There is no cluster that keeps any. */
     Inboxes NONE = new Inboxes() {};
 
+    /** Whether this node is in a Raft cluster; any thread. */
+    default boolean areReplicated() {
+        return false;
+    }
+
     /**
      * A client is connected to a session that this node keeps alone so far; on its loop.
      *

@@ -2,6 +2,8 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.mqtt.ReasonCode;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
@@ -27,6 +29,30 @@ class SingleNodeTest extends ClusterScenario {
 
         assertThat(connect(subscriber, 1)).isTrue();
         expect(subscriber, device.willText(0));
+    }
+
+    /** Otherwise the first connection would stay open without a session in the state, after its will has been published. */
+    @Test
+    void aConnectThatALaterConnectionHasOvertakenIsRefusedEvenIfThatIsGone() {
+        SimNode node = create(1, SimCluster.Settings.of(1)).start().node(1);
+        assertThat(node.process().all()).as("loops").hasSizeGreaterThan(1);
+        SimExecutor firstLoop = node.process().loop(0).thread();
+        node.disk().setSlow(2000);
+        SimClient first = new SimClient(cluster, "device", true).withWill(QoS.AT_LEAST_ONCE);
+        first.connect(node, 0);
+        cluster.scheduler().runFor(100);
+        firstLoop.setStalled(true);
+        node.disk().setSlow(0);
+        SimClient second = new SimClient(cluster, "device", true);
+        second.connect(node, 1);
+        until("the second connection is accepted", second::isConnected);
+        second.disconnect();
+        settle();
+
+        firstLoop.setStalled(false);
+        settle();
+
+        assertThat(first.visits().get(0).reason()).isEqualTo(ReasonCode.SERVER_BUSY);
     }
 
     @Seeded

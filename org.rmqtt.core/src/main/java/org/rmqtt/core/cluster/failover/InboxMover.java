@@ -265,6 +265,11 @@ public final class InboxMover implements StateObserver, Inboxes {
     // ---- sessions that begin here
 
     @Override
+    public boolean areReplicated() {
+        return true;
+    }
+
+    @Override
     public boolean begin(Session session) {
         ClientRecord client = clients.apply(session.clientId());
         InboxPlace place = client == null || client.owner().id() != ownNode ? null : client.inbox();
