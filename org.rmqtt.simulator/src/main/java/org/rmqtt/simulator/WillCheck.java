@@ -78,6 +78,13 @@ final class WillCheck {
         return owner.willDelayMillis() > 0
                 && owner.visits().stream()
                         .skip(index + 1L)
-                        .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due);
+                        .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
+    }
+
+    /** A single node accepts a client while its storage is full. If it ends before there is room, its disk has the earlier will. */
+    private boolean wasNeverPersisted(Visit visit) {
+        long accepted = visit.connAckMillis();
+        return visit.metFullStorage()
+                && timeline.has(Event.FAILURE, visit.node(), accepted, timeline.settledAfter(accepted));
     }
 }
