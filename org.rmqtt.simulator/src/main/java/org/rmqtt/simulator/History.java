@@ -99,7 +99,10 @@ final class History {
 
     /** Whether a message has expired before a subscriber can be expected to have received it. */
     private boolean mayHaveExpired(SimClient subscriber, Publication sent) {
-        long expiry = sent.sentMillis() + 1000 * sent.message().expirySeconds();
+        long lifetime = 1000 * sent.message().expirySeconds();
+        long firstExpiry = sent.sentMillis() + lifetime;
+        // the lifetime begins when a broker accepts the message, which may be from a later transmission
+        long expiry = sent.isRetransmitted() ? sent.lastReadMillis() + lifetime : firstExpiry;
         return mayExpire(sent.message())
                 && (!timeline.isSteady(sent.sentMillis(), expiry)
                         || subscriber.visits().stream()
@@ -109,7 +112,7 @@ final class History {
                                         && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), expiry))
                         || subscriber.deliveries().stream()
                                 // it was busy with a backlog
-                                .anyMatch(each -> Math.abs(each.millis() - expiry) < 1000));
+                                .anyMatch(each -> each.millis() > firstExpiry - 1000 && each.millis() < expiry + 1000));
     }
 
     /** A session that still exists gets all messages. One that has ended has got those that precede any it has received. */
