@@ -38,6 +38,9 @@ final class SegmentStore implements Closeable {
     /** The end of the last file may have something that does not count. */
     private boolean isSpoiled;
 
+    /** Where the entry begins with which the last process has closed the last segment; 0 if there is none. */
+    private long closedAt;
+
     SegmentStore(Folder folder, Counts counts) {
         this.folder = folder;
         this.counts = counts;
@@ -95,6 +98,10 @@ final class SegmentStore implements Closeable {
         if (!missing.isEmpty() && counts.damages() == damagesBefore) {
             counts.damage(missing);
         }
+        if (closedAt > 0 && !mark.coversEnd()) {
+            // if its fsync has failed, a power loss would leave a hole before what is appended now
+            writeAgain(segments.last(), closedAt);
+        }
         return last;
     }
 
@@ -141,6 +148,8 @@ final class SegmentStore implements Closeable {
         if (isLast && !scan.isClosed()) {
             // with the header, if nothing was forced after it
             writeAgain(segment, scan.lastBegin() == Header.BYTES ? 0 : Math.min(scan.lastBegin(), segment.length));
+        } else if (isLast) {
+            closedAt = scan.lastBegin();
         }
         return scan.last();
     }

@@ -33,6 +33,9 @@ final class SyncMark implements Closeable {
 
     private boolean needsSync;
 
+    /** Whether the mark of the last process covers the end of the last segment. */
+    private boolean coversEnd;
+
     SyncMark(Folder folder, Segments segments) {
         this.folder = folder;
         this.segments = segments;
@@ -68,10 +71,16 @@ final class SyncMark implements Closeable {
         if (last == null || last.header.covers() < lastId || segments.count() < count) {
             return folder.where("") + " lacks a segment file: the records in it are lost";
         }
+        coversEnd = last.header.id() == lastId && last.length == length;
         return last.header.id() == lastId && last.length < length
                 ? folder.where(last.header.name()) + " is truncated: of " + length + " synced bytes, " + last.length
                         + " are readable"
                 : "";
+    }
+
+    /** Whether {@link #verify} has found that the last segment was synced to its end. */
+    synchronized boolean coversEnd() {
+        return coversEnd;
     }
 
     long losses() {

@@ -1,6 +1,7 @@
 package org.rmqtt.session.storage.disk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import java.io.IOException;
 import java.util.ArrayList;
@@ -30,6 +31,31 @@ class CrashTest {
                 throw new AssertionError("-Drmqtt.seed=" + seed + " -Drmqtt.seeds=1", e);
             }
         }
+    }
+
+    @Test
+    void aFailedFsyncAtShutdownLeavesNoHoleAfterALaterPowerLoss() throws IOException {
+        for (long seed : Seeds.rounds("rmqtt.seeds", 40)) {
+            SimulatedDisk disk = new SimulatedDisk(new Random(seed));
+            List<String> damages = new ArrayList<>();
+            open(disk, damages).finish(1);
+            SegmentStore failing = open(disk, damages);
+            disk.failToForce(true);
+            assertThatIOException().isThrownBy(() -> failing.finish(1));
+            disk.goOn();
+
+            open(disk, damages).finish(1);
+            disk.restart();
+            open(disk, damages);
+
+            assertThat(damages).as("seed " + seed).isEmpty();
+        }
+    }
+
+    private static SegmentStore open(SimulatedDisk disk, List<String> damages) throws IOException {
+        SegmentStore store = new SegmentStore(disk.folder(), new Counts(damages::add));
+        store.open();
+        return store;
     }
 
     private static final class Story {
