@@ -49,7 +49,7 @@ final class EntryIndex {
     private void add(long record, long order, int packetId, int itsFlags, long filterNumber) {
         firstOrder = size == 0 ? order : firstOrder;
         if (size == records.length) {
-            int capacity = size + size / 2 + 1;
+            int capacity = size + size / 4 + 1;
             records = Arrays.copyOf(records, capacity);
             orders = Arrays.copyOf(orders, capacity);
             packetIds = Arrays.copyOf(packetIds, capacity);

@@ -19,11 +19,11 @@ public final class StateWeight {
     /** The subscriber lists of a filter that has more than one subscriber. */
     public static final int SUBSCRIBER_LISTS = withCopy(200);
 
-    /** A record of the journal: 12 to 16 bytes in the index of its inbox, and about twice that during recovery. */
-    public static final int JOURNAL_RECORD = 28;
+    /** A record of the journal: 13 to 17 bytes in the index of its inbox, and up to 23 more during recovery. */
+    public static final int JOURNAL_RECORD = 40;
 
     /** The same in a Raft cluster, where a survivor of a failure takes on more replicas and indexes the numbers of their messages. */
-    public static final int REPLICATED_RECORD = 2 * JOURNAL_RECORD;
+    public static final int REPLICATED_RECORD = 56;
 
     /** The Raft server with its cache of log segments. */
     public static final int RAFT_SERVER = 24 << 20;
