@@ -2,22 +2,22 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.core.inbox.Owner;
-import org.rmqtt.core.inbox.RecordKind;
-import org.rmqtt.core.inbox.RecordSet;
-import org.rmqtt.wire.CopyRecordProto;
-import org.rmqtt.wire.KeptEntryProto;
-import org.rmqtt.wire.KeptProto;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.env.SeededEnvironment;
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordKind;
+import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InboxPlace;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.wire.CopyChangeProto;
+import org.rmqtt.wire.CopyRecordProto;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptProto;
 
 class ReplicaStoreTest {
     private static final long INBOX = 7;

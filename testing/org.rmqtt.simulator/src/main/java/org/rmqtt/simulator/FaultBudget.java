@@ -1,17 +1,17 @@
 package org.rmqtt.simulator;
 
-import java.util.TreeSet;
-import java.util.List;
-import org.rmqtt.state.ClientRecord;
-import org.rmqtt.state.Command;
-import org.rmqtt.state.InboxPlace;
 import java.util.Collection;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command;
+import org.rmqtt.state.InboxPlace;
 
 /** Keeps the faults of a run within what the cluster promises to survive: one lost disk and one wrong clock at a time. */
 final class FaultBudget {

@@ -78,7 +78,8 @@ final class WillCheck {
         return owner.willDelayMillis() > 0
                 && owner.visits().stream()
                         .skip(index + 1L)
-                        .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
+                        .anyMatch(later ->
+                                later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
     }
 
     /** A single node accepts a client while its storage is full. If it ends before there is room, its disk has the earlier will. */

@@ -3,7 +3,6 @@ package org.rmqtt.republish;
 import static org.rmqtt.bridge.settings.CommonKeys.BRIDGE;
 
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.api.config.MoreKeys.Key;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.bridge.settings.CommonKeys.All;
 import org.rmqtt.bridge.settings.CommonKeys.Outbound;
@@ -21,9 +20,9 @@ public final class RepublishKeys {
             manual = "expressions.md#Republish",
             prefix = BRIDGE,
             keys = {
-                @Key(name = "entries.#.remote.topic", required = true, takes = @Takes(check = TopicTemplate.class)),
-                @Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
-                @Key(name = "entries.#.remote.retain", type = boolean.class)
+                @MoreKeys.Key(name = "entries.#.remote.topic", required = true, takes = @Takes(check = TopicTemplate.class)),
+                @MoreKeys.Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
+                @MoreKeys.Key(name = "entries.#.remote.retain", type = boolean.class)
             })
     public interface Config {}
 }

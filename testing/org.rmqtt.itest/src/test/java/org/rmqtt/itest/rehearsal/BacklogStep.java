@@ -27,7 +27,9 @@ final class BacklogStep {
         }
         try (Peer client = resume(stage.anyNode())) {
             for (int i = 0; i < MESSAGES; i++) {
-                assertThat(client.take().text().equals(i + PADDING)).as("queued message " + i).isTrue();
+                assertThat(client.take().text().equals(i + PADDING))
+                        .as("queued message " + i)
+                        .isTrue();
             }
         }
         stage.anyNode().login(Peer.of(4, NAME), "globex").close();

@@ -6,7 +6,6 @@ import static org.rmqtt.bridge.settings.CommonKeys.BRIDGE;
 import java.util.List;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.api.config.MoreKeys.Key;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
@@ -30,7 +29,7 @@ public final class SqlKeys {
             checks = SqlCheck.class,
             prefix = BRIDGE,
             keys = {
-                @Key(
+                @MoreKeys.Key(
                         name = "url",
                         required = true,
                         takes =
@@ -38,18 +37,18 @@ public final class SqlKeys {
                                         pattern = "jdbc:(postgresql|mariadb)://[^@/?;]+/[^?;]+(\\?.*)?",
                                         expected =
                                                 "jdbc:postgresql://host:port/database or jdbc:mariadb://host:port/database")),
-                @Key(name = "username"),
-                @Key(name = "password"),
-                @Key(
+                @MoreKeys.Key(name = "username"),
+                @MoreKeys.Key(name = "password"),
+                @MoreKeys.Key(
                         name = "position_table",
                         absent = "rmqtt_positions",
                         takes = @Takes(pattern = TABLE, expected = TABLE_FORM)),
-                @Key(
+                @MoreKeys.Key(
                         name = "entries.#.remote.table",
                         absent = "mqtt_messages",
                         takes = @Takes(pattern = TABLE, expected = TABLE_FORM)),
-                @Key(name = "entries.#.remote.columns.*", takes = @Takes(check = Value.class)),
-                @Key(name = "entries.#.remote.key", type = String[].class, takes = @Takes(CHOICES))
+                @MoreKeys.Key(name = "entries.#.remote.columns.*", takes = @Takes(check = Value.class)),
+                @MoreKeys.Key(name = "entries.#.remote.key", type = String[].class, takes = @Takes(CHOICES))
             })
     public interface Sql {}
 
