@@ -47,6 +47,9 @@ public final class RecordSet {
     /** The journal to which the locations of the records refer; null if there has been none. */
     private JournalAttachment journal;
 
+    /** How often the journal had found damage before it got the first of these records. */
+    private int earlierLosses;
+
     private boolean needsRewrite;
     private boolean hasLostRecords;
     private List<KeptInheritedProto> inherited = List.of();
@@ -56,14 +59,14 @@ public final class RecordSet {
     /** An incomplete set without records. */
     public RecordSet(NodeJournal node) {
         this.node = node;
-        this.journal = node.current();
+        use(node.current());
         rename();
     }
 
     /** A set that an earlier process has written. */
     RecordSet(NodeJournal node, JournalAttachment journal, long nameInbox, long nameSet) {
         this.node = node;
-        this.journal = journal;
+        use(journal);
         this.nameInbox = nameInbox;
         this.nameSet = nameSet;
     }
@@ -73,6 +76,16 @@ public final class RecordSet {
         RecordSet set = new RecordSet(node);
         set.owner = owner;
         return set;
+    }
+
+    private void use(JournalAttachment newJournal) {
+        journal = newJournal;
+        earlierLosses = newJournal == null ? 0 : (int) newJournal.losses();
+    }
+
+    /** Whether the journal has found a damaged record that may be one of these. A later read would not report it again. */
+    public boolean mayBeDamaged() {
+        return journal != null && (int) journal.losses() != earlierLosses;
     }
 
     /** Even values are reserved for sets of release b10a2f72. */
@@ -224,6 +237,7 @@ public final class RecordSet {
         if (old.journal != journal && old.journal != null) {
             return;
         }
+        earlierLosses = old.journal == null ? earlierLosses : old.earlierLosses;
         BacklogRange taken = table.inherit(old.table, upTo);
         // the mark names ranges, so the rest of this one must be gone before it is written
         long stale = old.next(RecordKind.ENTRY, taken.first());
@@ -396,7 +410,7 @@ public final class RecordSet {
         if (journal == returned) {
             return;
         }
-        journal = returned;
+        use(returned);
         absent = null;
         mark = 0;
         needsRewrite = true;
@@ -426,7 +440,7 @@ public final class RecordSet {
     public JournalAttachment attach() {
         JournalAttachment current = node.current();
         if (current != null && current != journal) {
-            journal = current;
+            use(current);
             absent = null;
             mark = 0;
             needsRewrite = true;

@@ -181,7 +181,9 @@ public final class ReplicaStore {
 
     /** Completes a new set with the backlog of the replica that this node holds, and drops that. */
     private void supersede(Place place, RecordSet records, InboxPlace now) {
-        if (place.held != null && lacksEntries(records)) {
+        if (place.held != null
+                && lacksEntries(records)
+                && !(place.held.records.mayBeDamaged() && hasOtherSource(now))) {
             records.inherit(
                     place.held.records, place.held.term == now.term() ? Long.MAX_VALUE : now.validUpTo(ownNode));
         }
@@ -189,6 +191,13 @@ public final class ReplicaStore {
         records.assign(Owner.ofInbox(now.id()));
         drop(place.held);
         place.held = null;
+    }
+
+    /** Whether another node has had the backlog; if not, records that may be damaged are the last resort. */
+    private boolean hasOtherSource(InboxPlace now) {
+        return now.isBackfilling()
+                ? now.donors().stream().anyMatch(donor -> donor.node() != ownNode && donor.upTo() > 0)
+                : now.copies().stream().anyMatch(copy -> copy != ownNode);
     }
 
     /** This node becomes the primary with a set that takes the place of its replica. */

@@ -2,6 +2,7 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.rmqtt.core.state.Command.NodeRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -150,6 +151,28 @@ class BackfillTest extends ClusterScenario {
         cluster.start();
 
         expectAll(bystander);
+    }
+
+    @Test
+    void aNodeDoesNotInheritTheRecordThatItHasFoundDamaged() {
+        start(8);
+        cluster.expectDamage();
+        NodeRef damaged = incarnation(follower);
+        cluster.node(follower).disk().flipInside(published.get(MESSAGES / 2));
+
+        // the new primary fetches the backlog from the damaged node, and then makes that its follower again
+        Runnable resume = cluster.node(1).pause();
+        visit(bystander);
+        cluster.scheduler().runUntil(() -> !damaged.equals(incarnation(follower)), 600_000);
+        until("the node is a replica again", () -> !damaged.equals(incarnation(follower))
+                && incarnation(follower) != null
+                && place().copies().contains(follower));
+        resume.run();
+        awaitBackfill();
+        assertThat(place().copies()).containsExactlyInAnyOrder(follower, bystander);
+
+        loseDisk(bystander);
+        expectAll(follower);
     }
 
     @Test
