@@ -31,6 +31,8 @@ final class Timeline {
         FAILURE,
         /** Its disk was wiped or damaged, or its storage plug-in was stopped. */
         DISK_LOSS,
+        /** The simulated log has lost its proposal, so its commands wait for a timeout. */
+        LOST_PROPOSAL,
         /** Its wall clock was wrong. */
         WRONG_CLOCK,
         /** It has dropped and counted a queued message for lack of memory. */
@@ -81,6 +83,9 @@ final class Timeline {
         for (SimNode node : cluster.nodes()) {
             if (!node.isHealthy()) {
                 add(Event.UNHEALTHY, node.id());
+            }
+            if (cluster.log().hasUnansweredProposal(node.id(), SETTLE_MILLIS / 2)) {
+                add(Event.LOST_PROPOSAL, node.id());
             }
             if (node.process() != null && node.process().isClockWrong()) {
                 add(Event.WRONG_CLOCK, node.id());
@@ -143,6 +148,15 @@ final class Timeline {
             from += SAMPLE_MILLIS;
         }
         return from + SETTLE_MILLIS;
+    }
+
+    /** When a command that a node has submitted at some time is committed at the latest. */
+    long committedAfter(long node, long millis) {
+        long settled = settledAfter(millis);
+        while (has(Event.LOST_PROPOSAL, node, settled - SETTLE_MILLIS, settled)) {
+            settled = settledAfter(settled);
+        }
+        return settled;
     }
 
     boolean isStandalone() {

@@ -70,7 +70,7 @@ final class WillCheck {
         long read = visit.disconnectReadMillis();
         return read != NEVER
                 && visit.isAccepted()
-                && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.settledAfter(read));
+                && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
     }
 
     private boolean wasCancelled(SimClient owner, int index) {

@@ -126,6 +126,12 @@ public final class SimLog {
         return hasQuorum() && servers.containsKey(nodeId) && talk(leader, servers.get(nodeId));
     }
 
+    /** Whether a node still waits for the outcome of commands that it has sent to a leader more than so long ago. */
+    public boolean hasUnansweredProposal(long nodeId, long millis) {
+        Server server = servers.get(nodeId);
+        return server != null && server.inFlight != null && scheduler.millis() - server.sentMillis > millis;
+    }
+
     /** The node that leads, or 0. */
     public long leader() {
         return leader == null ? 0 : leader.id;
