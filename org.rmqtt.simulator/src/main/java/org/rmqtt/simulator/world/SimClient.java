@@ -564,7 +564,7 @@ public final class SimClient {
             unreleased.clear();
             inFlight.clear();
             subscriptions.onSessionGone();
-        } else if (!isDurable() && visits.size() > 1 && !visits.get(visits.size() - 2).isAccepted) {
+        } else if (!isDurable() && mayHaveAnotherSession()) {
             subscriptions.onSessionUncertain();
         }
         visit().session = session();
@@ -577,6 +577,18 @@ public final class SimClient {
                 transmit(packetId, sent, true);
             }
         });
+    }
+
+    /** Whether the session may have expired, and a CONNECT without an answer may have begun a new one. */
+    private boolean mayHaveAnotherSession() {
+        if (visits.size() < 2) {
+            return false;
+        }
+        Visit previous = visits.get(visits.size() - 2);
+        return !previous.isAccepted
+                || (now() - previous.endMillis() >= sessionExpiryMillis()
+                        && visits.stream()
+                                .anyMatch(each -> each.reason == null && each.brokerEndMillis > previous.endMillis()));
     }
 
     private void onPublish(Publish publish) {
