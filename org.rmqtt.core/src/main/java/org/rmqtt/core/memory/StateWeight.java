@@ -38,7 +38,7 @@ public final class StateWeight {
     /** The expiry of a persistent session, and its replica or its journal entry. */
     private static final int PERSISTENCE = 400;
 
-    private static final int SUBSCRIPTION = 130;
+    private static final int SUBSCRIPTION = 138;
     private static final int GROUP_MEMBER = 400;
 
     /** A map entry with a string, as a broadcast cluster has for each client and filter. */

@@ -28,8 +28,12 @@ public record MovedClient(
         return since <= routedAt && routedAt < index;
     }
 
-    /** What goes to the new node for a message that the client is entitled to; null if it is not. */
-    ItemProto follow(Message message) {
+    /**
+     * What goes to the new node for a message that the client is entitled to; null if it is not. A subscription that is newer than the
+     * message does not count: the session may have later messages of the same publisher already.
+     */
+    ItemProto follow(Message message, long routedAt) {
+        assert wasAt(routedAt);
         QoS qos = DirectTopics.is(message.topic())
                         && DirectTopics.client(message.topic()).equals(clientId)
                 ? message.qos()
@@ -40,7 +44,7 @@ public record MovedClient(
             SubscriptionOptions options = each.options();
             boolean isOwn =
                     options.noLocal() && clientId.equals(message.origin().clientId());
-            if (!each.isShared() && !isOwn && Topics.matches(each.matched(), message.topic())) {
+            if (!each.isShared() && !isOwn && each.since() <= routedAt && Topics.matches(each.matched(), message.topic())) {
                 qos = qos == null ? options.qos() : qos.max(options.qos());
                 retain |= options.retainAsPublished();
                 if (options.subscriptionId() != 0) {

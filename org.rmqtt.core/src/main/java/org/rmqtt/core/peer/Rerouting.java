@@ -62,7 +62,7 @@ final class Rerouting {
         if (local.only() != null) {
             follow(client, again(client, local.only()), message, local.ticket());
         } else if (client.wasAt(local.index())) {
-            follow(client, client.follow(message), message, local.ticket());
+            follow(client, client.follow(message, local.index()), message, local.ticket());
         }
         for (SharedPick pick : local.picks()) {
             if (pick.clientId().equals(client.clientId())) {
@@ -79,7 +79,7 @@ final class Rerouting {
                     : null;
         }
         if (item.only() == null) {
-            return client.wasAt(item.index()) ? client.follow(item.message()) : null;
+            return client.wasAt(item.index()) ? client.follow(item.message(), item.index()) : null;
         }
         try {
             return item.only().equals(client.clientId()) ? again(client, ItemProto.parseFrom(item.bytes())) : null;

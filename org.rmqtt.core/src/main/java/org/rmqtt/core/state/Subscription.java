@@ -20,6 +20,7 @@ public final class Subscription {
     private final Object filter;
     private SubscriptionOptions options;
     private Object route;
+    private long since;
 
     Subscription(TopicFilter filter, SubscriptionOptions options) {
         this.filter = PackedFilter.pack(filter);
@@ -58,6 +59,15 @@ public final class Subscription {
 
     void replace(SubscriptionOptions newOptions) {
         options = newOptions;
+    }
+
+    /** The log index of the SUBSCRIBE; 0 if it came with a snapshot or an import. No part of the state. */
+    public long since() {
+        return since;
+    }
+
+    void setSince(long index) {
+        since = index;
     }
 
     /** What the read model keeps for this subscription; no part of the state. */

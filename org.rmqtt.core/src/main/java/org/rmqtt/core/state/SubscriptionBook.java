@@ -40,6 +40,7 @@ final class SubscriptionBook {
             limitedHolders.put(wanted.filter().filter(), holders + 1);
         }
         Subscription subscription = new Subscription(wanted.filter(), wanted.options());
+        subscription.setSince(data.appliedIndex);
         client.add(subscription);
         data.observer().subscribed(client, subscription);
         return Grant.NEW;
