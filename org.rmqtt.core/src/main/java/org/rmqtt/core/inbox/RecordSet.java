@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.Arrays;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class RecordSet {
     /** One listing has the numbers of so many entries at most. */
     private static final int MAX_LISTED = 16_384;
 
+    private static final long[] NO_NUMBERS = {};
+
     private final NodeJournal node;
     private RecordTable table = new RecordTable();
     private long nameInbox;
@@ -53,6 +56,8 @@ public final class RecordSet {
     private boolean needsRewrite;
     private boolean hasLostRecords;
     private List<KeptInheritedProto> inherited = List.of();
+    /** See {@link #wasDroppedEarlier}; ascending. */
+    private long[] droppedEarlier = NO_NUMBERS;
     /** Null unless absent entries have been written to the journal. */
     private AbsentBlocks absent;
 
@@ -238,7 +243,13 @@ public final class RecordSet {
             return;
         }
         earlierLosses = old.journal == null ? earlierLosses : old.earlierLosses;
+        long known = Math.min(upTo, old.lastNumber());
         BacklogRange taken = table.inherit(old.table, upTo);
+        // a primary drops the oldest entries
+        droppedEarlier = first(RecordKind.ABSENT, MAX_LISTED).stream()
+                .mapToLong(RecordRef::number)
+                .filter(number -> number <= known && (old.get(number) == null || old.wasDroppedEarlier(number)))
+                .toArray();
         // the mark names ranges, so the rest of this one must be gone before it is written
         long stale = old.next(RecordKind.ENTRY, taken.first());
         for (; stale <= taken.last(); stale = old.next(RecordKind.ENTRY, stale + 1)) {
@@ -256,6 +267,14 @@ public final class RecordSet {
                         .build())
                 .filter(part -> part.getFirst() <= part.getLast())
                 .toList();
+    }
+
+    /**
+     * Whether the predecessor of this set had dropped an entry that is absent here. An earlier primary has then settled it without
+     * committing that, so it is no loss if no node has it. This is not persisted.
+     */
+    public boolean wasDroppedEarlier(long number) {
+        return Arrays.binarySearch(droppedEarlier, number) >= 0;
     }
 
     /**

@@ -65,7 +65,10 @@ public final class BackfillServer {
             replica.records.attach();
             for (long number : wanted) {
                 RecordRef record = replica.records.get(number);
-                if (number <= upTo && record == null && replica.records.ceiling(number) != null) {
+                boolean isDropped = record == null
+                        ? replica.records.ceiling(number) != null
+                        : !record.isAvailableEntry() && replica.records.wasDroppedEarlier(number);
+                if (number <= upTo && isDropped) {
                     reply.addDropped(number);
                 } else if (number <= upTo && record != null && record.isAvailableEntry()) {
                     records.add(record);

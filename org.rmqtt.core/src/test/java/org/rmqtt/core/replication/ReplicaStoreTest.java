@@ -53,13 +53,7 @@ class ReplicaStoreTest {
         InboxPlace place = state.client("c").inbox();
         NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
         RecordSet records = RecordSet.empty(journal, Owner.ofInbox(place.id()));
-        records.add(CopyRecordProto.newBuilder()
-                .setNumber(1)
-                .setRecord(KeptProto.newBuilder()
-                        .setEntry(KeptEntryProto.newBuilder().setPacketId(1))
-                        .build()
-                        .toByteString())
-                .build());
+        records.add(entry(1));
         ReplicaStore first = new ReplicaStore(1, journal, state::client, Runnable::run);
         first.expect(place.id());
 
@@ -68,7 +62,7 @@ class ReplicaStoreTest {
                 .setTerm(place.term())
                 .setClientId("c")
                 .setBegin(ReplicaStore.ANEW)
-                .addRecords(CopyRecordProto.newBuilder().setNumber(1).addAllBacklog(List.of(1L, 1L)))
+                .addRecords(listing(1))
                 .setWhole(true)
                 .build());
         first.surrendered(place.id(), new Replica("c", place.id(), before.term(), records));
@@ -78,6 +72,35 @@ class ReplicaStoreTest {
             assertThat(replica.term).isEqualTo(place.term()).isGreaterThan(before.term());
             assertThat(replica.records.get(1).kind()).isEqualTo(RecordKind.ENTRY);
         });
+    }
+
+    /** Otherwise the backfill would report a delivered message as lost. */
+    @Test
+    void aReplacedReplicaStillKnowsWhichEntriesAnEarlierPrimaryHasDropped() {
+        NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
+        RecordSet records = RecordSet.empty(journal, Owner.ofInbox(INBOX));
+        records.add(entry(2));
+
+        for (int replacement = 0; replacement < 2; replacement++) {
+            RecordSet next = new RecordSet(journal);
+            next.add(listing(3));
+            next.inherit(records, Long.MAX_VALUE);
+            records = next;
+
+            assertThat(List.of(1L, 2L, 3L)).filteredOn(next::wasDroppedEarlier).containsExactly(1L);
+        }
+    }
+
+    private static CopyRecordProto entry(long number) {
+        KeptProto record = KeptProto.newBuilder()
+                .setEntry(KeptEntryProto.newBuilder().setPacketId(1))
+                .build();
+        return CopyRecordProto.newBuilder().setNumber(number).setRecord(record.toByteString()).build();
+    }
+
+    /** Lists the entries from 1 to a number. */
+    private static CopyRecordProto listing(long last) {
+        return CopyRecordProto.newBuilder().setNumber(1).addAllBacklog(List.of(1L, last)).build();
     }
 
     private static BrokerState stateWithClientOnNode1() {
