@@ -73,11 +73,14 @@ final class WillCheck {
                 && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
     }
 
+    /** A CONNECT without an answer may be claimed after the client's next one, as long as its node has not seen its end. */
     private boolean wasCancelled(SimClient owner, int index) {
-        long due = SessionCheck.earliestEnd(timeline, owner.visits().get(index)) + owner.willDelayMillis();
+        Visit visit = owner.visits().get(index);
+        long due = SessionCheck.earliestEnd(timeline, visit) + owner.willDelayMillis();
         return owner.willDelayMillis() > 0
                 && owner.visits().stream()
                         .skip(index + 1L)
+                        .filter(later -> visit.isAccepted() || visit.brokerEndMillis() < later.connAckMillis())
                         .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
     }
 
