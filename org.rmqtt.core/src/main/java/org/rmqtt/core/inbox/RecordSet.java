@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.Arrays;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,6 +35,8 @@ public final class RecordSet {
     /** One listing has the numbers of so many entries at most. */
     private static final int MAX_LISTED = 16_384;
 
+    private static final long[] NO_NUMBERS = {};
+
     private final NodeJournal node;
     private RecordTable table = new RecordTable();
     private long nameInbox;
@@ -47,23 +50,28 @@ public final class RecordSet {
     /** The journal to which the locations of the records refer; null if there has been none. */
     private JournalAttachment journal;
 
+    /** How often the journal had found damage before it got the first of these records. */
+    private int earlierLosses;
+
     private boolean needsRewrite;
     private boolean hasLostRecords;
     private List<KeptInheritedProto> inherited = List.of();
+    /** See {@link #wasDroppedEarlier}; ascending. */
+    private long[] droppedEarlier = NO_NUMBERS;
     /** Null unless absent entries have been written to the journal. */
     private AbsentBlocks absent;
 
     /** An incomplete set without records. */
     public RecordSet(NodeJournal node) {
         this.node = node;
-        this.journal = node.current();
+        use(node.current());
         rename();
     }
 
     /** A set that an earlier process has written. */
     RecordSet(NodeJournal node, JournalAttachment journal, long nameInbox, long nameSet) {
         this.node = node;
-        this.journal = journal;
+        use(journal);
         this.nameInbox = nameInbox;
         this.nameSet = nameSet;
     }
@@ -73,6 +81,16 @@ public final class RecordSet {
         RecordSet set = new RecordSet(node);
         set.owner = owner;
         return set;
+    }
+
+    private void use(JournalAttachment newJournal) {
+        journal = newJournal;
+        earlierLosses = newJournal == null ? 0 : (int) newJournal.losses();
+    }
+
+    /** Whether the journal has found a damaged record that may be one of these. A later read would not report it again. */
+    public boolean mayBeDamaged() {
+        return journal != null && (int) journal.losses() != earlierLosses;
     }
 
     /** Even values are reserved for sets of release b10a2f72. */
@@ -224,7 +242,14 @@ public final class RecordSet {
         if (old.journal != journal && old.journal != null) {
             return;
         }
+        earlierLosses = old.journal == null ? earlierLosses : old.earlierLosses;
+        long known = Math.min(upTo, old.lastNumber());
         BacklogRange taken = table.inherit(old.table, upTo);
+        // a primary drops the oldest entries
+        droppedEarlier = first(RecordKind.ABSENT, MAX_LISTED).stream()
+                .mapToLong(RecordRef::number)
+                .filter(number -> number <= known && (old.get(number) == null || old.wasDroppedEarlier(number)))
+                .toArray();
         // the mark names ranges, so the rest of this one must be gone before it is written
         long stale = old.next(RecordKind.ENTRY, taken.first());
         for (; stale <= taken.last(); stale = old.next(RecordKind.ENTRY, stale + 1)) {
@@ -242,6 +267,14 @@ public final class RecordSet {
                         .build())
                 .filter(part -> part.getFirst() <= part.getLast())
                 .toList();
+    }
+
+    /**
+     * Whether the predecessor of this set had dropped an entry that is absent here. An earlier primary has then settled it without
+     * committing that, so it is no loss if no node has it. This is not persisted.
+     */
+    public boolean wasDroppedEarlier(long number) {
+        return Arrays.binarySearch(droppedEarlier, number) >= 0;
     }
 
     /**
@@ -396,7 +429,7 @@ public final class RecordSet {
         if (journal == returned) {
             return;
         }
-        journal = returned;
+        use(returned);
         absent = null;
         mark = 0;
         needsRewrite = true;
@@ -426,7 +459,7 @@ public final class RecordSet {
     public JournalAttachment attach() {
         JournalAttachment current = node.current();
         if (current != null && current != journal) {
-            journal = current;
+            use(current);
             absent = null;
             mark = 0;
             needsRewrite = true;

@@ -70,16 +70,18 @@ final class WillCheck {
         long read = visit.disconnectReadMillis();
         return read != NEVER
                 && visit.isAccepted()
-                && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.settledAfter(read));
+                && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
     }
 
+    /** A CONNECT without an answer may be claimed after the client's next one, as long as its node has not seen its end. */
     private boolean wasCancelled(SimClient owner, int index) {
-        long due = SessionCheck.earliestEnd(timeline, owner.visits().get(index)) + owner.willDelayMillis();
+        Visit visit = owner.visits().get(index);
+        long due = SessionCheck.earliestEnd(timeline, visit) + owner.willDelayMillis();
         return owner.willDelayMillis() > 0
                 && owner.visits().stream()
                         .skip(index + 1L)
-                        .anyMatch(later ->
-                                later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
+                        .filter(later -> visit.isAccepted() || visit.brokerEndMillis() < later.connAckMillis())
+                        .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
     }
 
     /** A single node accepts a client while its storage is full. If it ends before there is room, its disk has the earlier will. */
