@@ -95,12 +95,18 @@ class ReplicaStoreTest {
         KeptProto record = KeptProto.newBuilder()
                 .setEntry(KeptEntryProto.newBuilder().setPacketId(1))
                 .build();
-        return CopyRecordProto.newBuilder().setNumber(number).setRecord(record.toByteString()).build();
+        return CopyRecordProto.newBuilder()
+                .setNumber(number)
+                .setRecord(record.toByteString())
+                .build();
     }
 
     /** Lists the entries from 1 to a number. */
     private static CopyRecordProto listing(long last) {
-        return CopyRecordProto.newBuilder().setNumber(1).addAllBacklog(List.of(1L, last)).build();
+        return CopyRecordProto.newBuilder()
+                .setNumber(1)
+                .addAllBacklog(List.of(1L, last))
+                .build();
     }
 
     private static BrokerState stateWithClientOnNode1() {

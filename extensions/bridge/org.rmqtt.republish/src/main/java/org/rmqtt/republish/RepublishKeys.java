@@ -20,7 +20,10 @@ public final class RepublishKeys {
             manual = "expressions.md#Republish",
             prefix = BRIDGE,
             keys = {
-                @MoreKeys.Key(name = "entries.#.remote.topic", required = true, takes = @Takes(check = TopicTemplate.class)),
+                @MoreKeys.Key(
+                        name = "entries.#.remote.topic",
+                        required = true,
+                        takes = @Takes(check = TopicTemplate.class)),
                 @MoreKeys.Key(name = "entries.#.remote.qos", type = int.class, takes = @Takes(from = "0", to = "2")),
                 @MoreKeys.Key(name = "entries.#.remote.retain", type = boolean.class)
             })

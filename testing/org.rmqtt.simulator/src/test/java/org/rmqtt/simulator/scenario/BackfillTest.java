@@ -2,7 +2,6 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.state.Command.NodeRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -12,6 +11,7 @@ import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.InboxPlace;
 
 /** A long backlog moves in the background, and survives what happens meanwhile. The limits are so low that it takes many seconds. */
@@ -164,9 +164,11 @@ class BackfillTest extends ClusterScenario {
         Runnable resume = cluster.node(1).pause();
         visit(bystander);
         cluster.scheduler().runUntil(() -> !damaged.equals(incarnation(follower)), 600_000);
-        until("the node is a replica again", () -> !damaged.equals(incarnation(follower))
-                && incarnation(follower) != null
-                && place().copies().contains(follower));
+        until(
+                "the node is a replica again",
+                () -> !damaged.equals(incarnation(follower))
+                        && incarnation(follower) != null
+                        && place().copies().contains(follower));
         resume.run();
         awaitBackfill();
         assertThat(place().copies()).containsExactlyInAnyOrder(follower, bystander);
