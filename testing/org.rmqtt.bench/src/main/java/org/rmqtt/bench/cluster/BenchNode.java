@@ -79,6 +79,7 @@ final class BenchNode {
                 listener.tcp.external.addr = "127.0.0.1:%d"
                 listener.tcp.external.allow_anonymous = true
                 listener.tcp.external.max_mqueue_len = 1_000_000
+                listener.tcp.external.message_expiry_interval = "0"
                 listener.tcp.external.max_connections = 100_000
                 http.laddr = "127.0.0.1:%d"
                 plugins.dir = "plugins/"
