@@ -1,14 +1,14 @@
 package org.rmqtt.simulator;
 
-import java.util.TreeSet;
+import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import org.rmqtt.core.state.ClientRecord;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.InboxPlace;
-import java.util.Collection;
-import java.util.EnumSet;
-import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;

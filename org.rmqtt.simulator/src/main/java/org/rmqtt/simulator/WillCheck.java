@@ -70,7 +70,8 @@ final class WillCheck {
         long read = visit.disconnectReadMillis();
         return read != NEVER
                 && visit.isAccepted()
-                && !timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
+                && !timeline.has(
+                        Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
     }
 
     /** A CONNECT without an answer may be claimed after the client's next one, as long as its node has not seen its end. */
@@ -81,7 +82,8 @@ final class WillCheck {
                 && owner.visits().stream()
                         .skip(index + 1L)
                         .filter(later -> visit.isAccepted() || visit.brokerEndMillis() < later.connAckMillis())
-                        .anyMatch(later -> later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
+                        .anyMatch(later ->
+                                later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
     }
 
     /** A single node accepts a client while its storage is full. If it ends before there is room, its disk has the earlier will. */

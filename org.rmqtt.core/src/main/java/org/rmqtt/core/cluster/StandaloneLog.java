@@ -1,6 +1,5 @@
 package org.rmqtt.core.cluster;
 
-import org.rmqtt.core.session.Inboxes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +13,7 @@ import org.rmqtt.core.log.LocalLog;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.recovery.PersistentClients;
 import org.rmqtt.core.recovery.StandaloneState;
+import org.rmqtt.core.session.Inboxes;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;

@@ -1,8 +1,8 @@
 package org.rmqtt.core.inbox;
 
-import java.util.Arrays;
 import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
 import java.util.stream.Stream;

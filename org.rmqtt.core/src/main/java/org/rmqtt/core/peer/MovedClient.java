@@ -44,7 +44,10 @@ public record MovedClient(
             SubscriptionOptions options = each.options();
             boolean isOwn =
                     options.noLocal() && clientId.equals(message.origin().clientId());
-            if (!each.isShared() && !isOwn && each.since() <= routedAt && Topics.matches(each.matched(), message.topic())) {
+            if (!each.isShared()
+                    && !isOwn
+                    && each.since() <= routedAt
+                    && Topics.matches(each.matched(), message.topic())) {
                 qos = qos == null ? options.qos() : qos.max(options.qos());
                 retain |= options.retainAsPublished();
                 if (options.subscriptionId() != 0) {

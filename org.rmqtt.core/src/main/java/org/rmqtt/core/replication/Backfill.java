@@ -247,7 +247,8 @@ final class Backfill {
     /** No node has the wanted entries. An earlier primary may have dropped them without committing that, which is no loss. */
     private void giveUp() {
         int lost = (int) wanted.stream()
-                .filter(number -> !droppedEarlier.contains(number) && !log.records().wasDroppedEarlier(number))
+                .filter(number ->
+                        !droppedEarlier.contains(number) && !log.records().wasDroppedEarlier(number))
                 .count();
         wanted.forEach(log::dropAbsent);
         wanted = List.of();

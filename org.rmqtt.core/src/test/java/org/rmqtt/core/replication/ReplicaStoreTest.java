@@ -2,22 +2,22 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.core.inbox.Owner;
-import org.rmqtt.core.inbox.RecordKind;
-import org.rmqtt.core.inbox.RecordSet;
-import org.rmqtt.wire.CopyRecordProto;
-import org.rmqtt.wire.KeptEntryProto;
-import org.rmqtt.wire.KeptProto;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.env.SeededEnvironment;
+import org.rmqtt.core.inbox.Owner;
+import org.rmqtt.core.inbox.RecordKind;
+import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.state.BrokerState;
 import org.rmqtt.core.state.Command;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.core.state.StatesWithInboxes;
 import org.rmqtt.wire.CopyChangeProto;
+import org.rmqtt.wire.CopyRecordProto;
+import org.rmqtt.wire.KeptEntryProto;
+import org.rmqtt.wire.KeptProto;
 
 class ReplicaStoreTest {
     private static final long INBOX = 7;
@@ -95,12 +95,18 @@ class ReplicaStoreTest {
         KeptProto record = KeptProto.newBuilder()
                 .setEntry(KeptEntryProto.newBuilder().setPacketId(1))
                 .build();
-        return CopyRecordProto.newBuilder().setNumber(number).setRecord(record.toByteString()).build();
+        return CopyRecordProto.newBuilder()
+                .setNumber(number)
+                .setRecord(record.toByteString())
+                .build();
     }
 
     /** Lists the entries from 1 to a number. */
     private static CopyRecordProto listing(long last) {
-        return CopyRecordProto.newBuilder().setNumber(1).addAllBacklog(List.of(1L, last)).build();
+        return CopyRecordProto.newBuilder()
+                .setNumber(1)
+                .addAllBacklog(List.of(1L, last))
+                .build();
     }
 
     private static BrokerState stateWithClientOnNode1() {

@@ -1,10 +1,10 @@
 package org.rmqtt.simulator.world;
 
-import java.util.Set;
-import java.util.TreeSet;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;

@@ -2,12 +2,12 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.core.state.Command.NodeRef;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.state.Command.NodeRef;
 import org.rmqtt.core.state.InboxPlace;
 import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimClient;
@@ -164,9 +164,11 @@ class BackfillTest extends ClusterScenario {
         Runnable resume = cluster.node(1).pause();
         visit(bystander);
         cluster.scheduler().runUntil(() -> !damaged.equals(incarnation(follower)), 600_000);
-        until("the node is a replica again", () -> !damaged.equals(incarnation(follower))
-                && incarnation(follower) != null
-                && place().copies().contains(follower));
+        until(
+                "the node is a replica again",
+                () -> !damaged.equals(incarnation(follower))
+                        && incarnation(follower) != null
+                        && place().copies().contains(follower));
         resume.run();
         awaitBackfill();
         assertThat(place().copies()).containsExactlyInAnyOrder(follower, bystander);

@@ -2,11 +2,11 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.api.Test;
-import org.rmqtt.api.mqtt.ReasonCode;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimClient;

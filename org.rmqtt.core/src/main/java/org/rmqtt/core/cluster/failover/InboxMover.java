@@ -1,7 +1,5 @@
 package org.rmqtt.core.cluster.failover;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import org.rmqtt.wire.CopyChangeProto;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntSupplier;
@@ -54,6 +53,7 @@ import org.rmqtt.core.state.StateObserver;
 import org.rmqtt.wire.BackfillProto;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.CopiesProto;
+import org.rmqtt.wire.CopyChangeProto;
 import org.rmqtt.wire.FollowProto;
 import org.rmqtt.wire.QueuedProto;
 
