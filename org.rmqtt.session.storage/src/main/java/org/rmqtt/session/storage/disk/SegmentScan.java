@@ -83,8 +83,9 @@ final class SegmentScan {
             place = entry(next);
         }
         if (!isLast) {
-            if (place < size || open.count() > 0) {
-                damaged.add(new Range(place, size));
+            // a file that is truncated inside its header ends before the first entry
+            if (place != size || open.count() > 0) {
+                damaged.add(new Range(Math.min(place, size), Math.max(place, size)));
             }
             settle(size);
         }

@@ -52,6 +52,21 @@ class CrashTest {
         }
     }
 
+    @Test
+    void anEarlierSegmentThatIsTruncatedInsideItsHeaderIsDamage() throws IOException {
+        SimulatedDisk disk = new SimulatedDisk(new Random(1));
+        List<String> damages = new ArrayList<>();
+        SegmentStore store = open(disk, damages);
+        store.write(Group.empty(1), 1);
+        store.write(Group.empty(2), 1);
+        Folder folder = disk.folder();
+        folder.open(folder.names().get(0)).truncate(Header.BYTES - 500);
+
+        open(disk, damages);
+
+        assertThat(damages).hasSize(1);
+    }
+
     private static SegmentStore open(SimulatedDisk disk, List<String> damages) throws IOException {
         SegmentStore store = new SegmentStore(disk.folder(), new Counts(damages::add));
         store.open();
