@@ -1,5 +1,6 @@
 package org.rmqtt.bridge;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.api.mqtt.Message;
@@ -53,6 +54,15 @@ public final class Parcel {
     /** The results of the entry's expressions by key. A result may be null. */
     public Map<String, Object> results() {
         return results;
+    }
+
+    /**
+     * The results for each item of {@code local.for_each}, or else just {@link #results}. Never empty. Each call evaluates the items again.
+     *
+     * @throws IllegalArgumentException if an item does not fit the expressions
+     */
+    public List<Map<String, Object>> rows() {
+        return route.mapping().rows(published, results);
     }
 
     /** The message as one JSON object. */

@@ -15,6 +15,8 @@ import org.rmqtt.api.mqtt.Topics;
 /** Runs a sample message through the entries of a bridge. */
 final class Previews {
     private static final Preview FILTERED = new Preview(false, "the condition is false");
+    private static final Preview NO_ITEMS =
+            new Preview(false, "the condition is false, or local.for_each has no items");
 
     private Previews() {}
 
@@ -23,7 +25,7 @@ final class Previews {
         List<Preview> previews = new ArrayList<>();
         routes.forEach(route -> previews.add(
                 Topics.matches(route.filter(), message.topic())
-                        ? FILTERED
+                        ? route.mapping().hasItems() ? NO_ITEMS : FILTERED
                         : new Preview(false, "the topic does not match " + route.filter())));
         for (Parcel parcel : new Outlet(site, routes, Duration.ZERO).preview(message)) {
             previews.set(

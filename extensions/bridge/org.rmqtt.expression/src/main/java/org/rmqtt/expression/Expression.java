@@ -9,17 +9,29 @@ import dev.cel.common.ast.CelExpr;
 import dev.cel.common.navigation.CelNavigableAst;
 import dev.cel.common.navigation.CelNavigableExpr;
 import dev.cel.common.types.CelKind;
+import dev.cel.common.values.NullValue;
 import dev.cel.runtime.CelEvaluationException;
 import dev.cel.runtime.CelRuntime;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 /** A compiled and type-checked expression. Every error is an {@link IllegalArgumentException} that gives the reason. Thread-safe. */
 public final class Expression {
+    private static final int MAX_ITEMS = 10_000;
+
     private final CelRuntime.Program program;
     private final CelKind type;
 
-    /** Compiles an expression. */
+    /** Compiles an expression over a message. */
     public Expression(String source) {
+        this(source, false);
+    }
+
+    /** Compiles an expression, which may read {@code item} and {@code key} if it is evaluated for each of some {@link #items}. */
+    public Expression(String source, boolean hasItem) {
         try {
             CelAbstractSyntaxTree tree = Language.CEL.compile(source).getAst();
             CelNavigableAst.fromAst(tree)
@@ -28,6 +40,9 @@ public final class Expression {
                     .map(CelNavigableExpr::expr)
                     .filter(node -> node.getKind() == CelExpr.ExprKind.Kind.CALL)
                     .forEach(node -> check(node.call()));
+            if (!hasItem) {
+                CelNavigableAst.fromAst(tree).getRoot().allNodes().forEach(Expression::checkNotItem);
+            }
             type = tree.getResultType().kind();
             program = Language.CEL.createProgram(tree);
         } catch (CelValidationException e) {
@@ -48,6 +63,39 @@ public final class Expression {
         return expression;
     }
 
+    /** Compiles an expression that must yield a list or a map. */
+    public static Expression collection(String source) {
+        Expression expression = new Expression(source);
+        if (!List.of(CelKind.LIST, CelKind.MAP, CelKind.DYN, CelKind.OPAQUE).contains(expression.type)) {
+            throw notCollection();
+        }
+        return expression;
+    }
+
+    private static IllegalArgumentException notCollection() {
+        return new IllegalArgumentException("expected a list or a map");
+    }
+
+    private static void checkNotItem(CelNavigableExpr node) {
+        String name = node.expr().identOrDefault().name();
+        if (!name.equals(Variables.ITEM) && !name.equals(Variables.KEY)) {
+            return;
+        }
+        for (CelNavigableExpr outer = node;
+                outer != null;
+                outer = outer.parent().orElse(null)) {
+            if (outer.getKind() == CelExpr.ExprKind.Kind.COMPREHENSION
+                    && List.of(
+                                    outer.expr().comprehension().iterVar(),
+                                    outer.expr().comprehension().accuVar())
+                            .contains(name)) {
+                return;
+            }
+        }
+        throw new IllegalArgumentException(
+                "'" + name + "' exists only in the remote.* expressions of an entry with local.for_each");
+    }
+
     private static IllegalArgumentException notBoolean() {
         return new IllegalArgumentException("a condition must yield true or false");
     }
@@ -65,6 +113,9 @@ public final class Expression {
         if (literals.stream().anyMatch(argument -> argument.getKind() != CelExpr.ExprKind.Kind.CONSTANT)) {
             throw new IllegalArgumentException("the pattern of " + call.function() + "() must be a literal");
         }
+        if (call.function().equals("time") && call.args().get(1).getKind() == CelExpr.ExprKind.Kind.CONSTANT) {
+            TimeParser.zone(call.args().get(1).constant().stringValue());
+        }
         if (call.function().equals("matches")) {
             Pattern.compile(literals.get(0).constant().stringValue());
         }
@@ -80,11 +131,42 @@ public final class Expression {
 
     /** The result, as {@link Values} describes it. */
     public Object evaluate(Variables variables) {
+        return Values.of(run(variables, variables.budget()));
+    }
+
+    /**
+     * The variables for each item of the result, which is a list, a map or null. All evaluations with them share one cost limit.
+     */
+    public List<Variables> items(Variables variables) {
         Budget budget = new Budget();
+        Object result = run(variables, budget);
+        if (result instanceof Optional<?> optional) {
+            result = optional.isPresent() ? optional.get() : NullValue.NULL_VALUE;
+        }
+        List<Variables> items = new ArrayList<>();
+        if (result instanceof Collection<?> list) {
+            checkCount(list.size());
+            list.forEach(item -> items.add(variables.withItem((long) items.size(), item, budget)));
+        } else if (result instanceof Map<?, ?> map) {
+            checkCount(map.size());
+            map.forEach((key, item) -> items.add(variables.withItem(key, item, budget)));
+        } else if (!(result instanceof NullValue)) {
+            throw notCollection();
+        }
+        return items;
+    }
+
+    private static void checkCount(int items) {
+        if (items > MAX_ITEMS) {
+            throw new IllegalArgumentException(items + " items exceed the limit of " + MAX_ITEMS);
+        }
+    }
+
+    private Object run(Variables variables, Budget budget) {
         try {
             Object result = program.trace(variables::find, budget);
             budget.check();
-            return Values.of(result);
+            return result;
         } catch (CelEvaluationException e) {
             budget.check();
             throw new IllegalArgumentException(reason(e));
@@ -93,7 +175,7 @@ public final class Expression {
 
     private static String reason(CelEvaluationException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause.getClass() == IllegalArgumentException.class) {
+            if (cause.getClass() == IllegalArgumentException.class && cause.getCause() == null) {
                 return cause.getMessage();
             }
         }

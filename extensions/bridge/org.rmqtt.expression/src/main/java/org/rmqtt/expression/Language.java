@@ -11,9 +11,14 @@ import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
 import dev.cel.extensions.CelExtensions;
+import dev.cel.parser.CelMacro;
+import dev.cel.parser.CelMacroExpander;
 import dev.cel.parser.CelStandardMacro;
 import dev.cel.runtime.CelFunctionBinding;
 import dev.cel.runtime.CelStandardFunctions;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.BiFunction;
 
 /** The CEL environment: variables, functions and limits. */
@@ -57,9 +62,9 @@ final class Language {
                 .addVar("retain", SimpleType.BOOL)
                 .addVar("timestamp", SimpleType.TIMESTAMP)
                 .addVar("properties", MapType.create(SimpleType.STRING, SimpleType.STRING))
-                .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
-                        "time", CelOverloadDecl.newGlobalOverload("time", SimpleType.TIMESTAMP, SimpleType.DYN)))
-                .addFunctionBindings(CelFunctionBinding.from("time", Object.class, Values::time));
+                .addVar(Variables.ITEM, SimpleType.DYN)
+                .addVar(Variables.KEY, SimpleType.DYN);
+        time(cel);
         mixed(cel, "_+_", "add", (a, b) -> a + b);
         mixed(cel, "_-_", "subtract", (a, b) -> a - b);
         mixed(cel, "_*_", "multiply", (a, b) -> a * b);
@@ -74,6 +79,27 @@ final class Language {
         bind(cel, "_>_", "greater", (a, b) -> a > b);
         bind(cel, "_>=_", "greater_equals", (a, b) -> a >= b);
         return cel.build();
+    }
+
+    /** {@code time(value)} and {@code time(value, zone)} expand to a call that also has the entry's zone and the time of receipt. */
+    private static void time(CelBuilder cel) {
+        CelMacroExpander expander = (factory, target, arguments) -> Optional.of(factory.newGlobalCall(
+                "time",
+                arguments.get(0),
+                arguments.size() == 2 ? arguments.get(1) : factory.newIdentifier(Variables.ZONE),
+                factory.newIdentifier(Variables.RECEIVED)));
+        cel.addVar(Variables.ZONE, SimpleType.STRING)
+                .addVar(Variables.RECEIVED, SimpleType.TIMESTAMP)
+                .addMacros(CelMacro.newGlobalMacro("time", 1, expander), CelMacro.newGlobalMacro("time", 2, expander))
+                .addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                        "time",
+                        CelOverloadDecl.newGlobalOverload(
+                                "time", SimpleType.TIMESTAMP, SimpleType.DYN, SimpleType.STRING, SimpleType.TIMESTAMP)))
+                .addFunctionBindings(CelFunctionBinding.from(
+                        "time",
+                        List.of(Object.class, String.class, Instant.class),
+                        arguments -> TimeParser.instant(
+                                arguments[0], TimeParser.zone((String) arguments[1]), (Instant) arguments[2])));
     }
 
     /** A JSON number is a double, so in plain CEL {@code payload.value / 10} would compile, and then fail for every message. */

@@ -3,13 +3,9 @@ package org.rmqtt.expression;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.core.io.JsonStringEncoder;
-import com.google.re2j.Pattern;
 import dev.cel.common.values.CelByteString;
 import dev.cel.common.values.NullValue;
-import java.math.BigDecimal;
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.OffsetDateTime;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
@@ -23,10 +19,6 @@ import java.util.Optional;
 public final class Values {
     private static final int MAX_JSON_LENGTH = 16 << 20;
     private static final double MAX_EXACT_DOUBLE = 1L << 53;
-    private static final Pattern EPOCH = Pattern.compile("\\d{1,19}(\\.\\d{1,17})?(E\\d{1,2})?");
-
-    /** As seconds, this is the year 5138; as milliseconds, 1973. */
-    private static final BigDecimal MAX_SECONDS = BigDecimal.TEN.pow(11);
 
     /**
      * A list or a map.
@@ -121,32 +113,14 @@ public final class Values {
                 : Optional.empty();
     }
 
-    /**
-     * Reads ISO 8601 with an offset, or Unix time in seconds, milliseconds, microseconds or nanoseconds, which its magnitude tells apart.
-     *
-     * @throws IllegalArgumentException if it is neither
-     */
-    public static Instant time(Object value) {
-        if (value instanceof Instant instant) {
-            return instant;
+    /** About the length of a result as text. */
+    public static int length(Object value) {
+        if (value instanceof String text) {
+            return text.length();
         }
-        String text =
-                value instanceof String || value instanceof Number ? text(value).strip() : "";
-        if (EPOCH.matcher(text).matches()) {
-            for (int digits = 0; digits <= 9; digits += 3) {
-                BigDecimal seconds = new BigDecimal(text).movePointLeft(digits);
-                if (seconds.compareTo(MAX_SECONDS) < 0) {
-                    return Instant.ofEpochSecond(
-                            seconds.longValue(),
-                            seconds.remainder(BigDecimal.ONE).movePointRight(9).longValue());
-                }
-            }
+        if (value instanceof Json json) {
+            return json.text.length();
         }
-        try {
-            return OffsetDateTime.parse(text.replace(' ', 'T').replaceFirst("([+-]\\d\\d)(\\d\\d)$", "$1:$2"))
-                    .toInstant();
-        } catch (DateTimeException e) {
-            throw new IllegalArgumentException("expected Unix time, or ISO 8601 with Z or an offset");
-        }
+        return value instanceof byte[] bytes ? bytes.length : Long.BYTES;
     }
 }

@@ -64,7 +64,7 @@ class ExpressionTest {
         payload; {"v":; the payload is not JSON
         payload; 1 2; more than one value
         levels[2]; 1; out of bounds
-        time(text); 2023-11-14T22:13:20; with Z or an offset
+        time(text); 2023-11-14T22:13:20; has no offset
         """)
     void aPayloadThatDoesNotFitHasAReason(String source, String payload, String reason) {
         assertThatThrownBy(() -> evaluate(source, payload))
@@ -81,6 +81,8 @@ class ExpressionTest {
         1 < paylod.v; undeclared reference to 'paylod' at column 5
         topic > 3; no matching overload
         topic; true or false
+        item.v > 1; local.for_each
+        time(text, 'Berlin') > timestamp; unknown time zone
         topic.matches('('); missing closing
         text.replace('a', text) == ''; must be a literal
         """)

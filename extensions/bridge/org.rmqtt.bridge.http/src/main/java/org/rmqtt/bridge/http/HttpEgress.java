@@ -54,8 +54,9 @@ public final class HttpEgress extends BridgePlugin {
 
     @Override
     protected String describe(Table bridge, Parcel parcel) {
-        return parcel.results().isEmpty()
-                ? new String(parcel.envelope(), UTF_8)
-                : Values.json(parcel.results().get("remote.payload"));
+        return parcel.rows().stream()
+                .map(row ->
+                        row.isEmpty() ? new String(parcel.envelope(), UTF_8) : Values.json(row.get("remote.payload")))
+                .collect(Collectors.joining(","));
     }
 }

@@ -17,7 +17,8 @@ import org.rmqtt.bridge.settings.CommonKeys.All;
 import org.rmqtt.bridge.settings.CommonKeys.MessageTemplate;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 import org.rmqtt.bridge.settings.CommonKeys.Selection;
-import org.rmqtt.bridge.settings.CommonKeys.Value;
+import org.rmqtt.bridge.settings.RowKeys;
+import org.rmqtt.bridge.settings.RowKeys.RowValue;
 
 /** The keys of the InfluxDB and HTTP bridges. */
 public final class HttpKeys {
@@ -41,7 +42,7 @@ public final class HttpKeys {
 
     /** {@code rmqtt-bridge-egress-influxdb}. */
     @MoreKeys(
-            include = {All.class, Queue.class, Selection.class, Endpoint.class},
+            include = {All.class, Queue.class, Selection.class, RowKeys.class, Endpoint.class},
             manual = "databases.md#InfluxDB",
             checks = InfluxCheck.class,
             prefix = BRIDGE,
@@ -54,22 +55,22 @@ public final class HttpKeys {
                         name = "entries.#.remote.measurement",
                         absent = "mqtt",
                         takes = @Takes(check = MessageTemplate.class)),
-                @Key(name = "entries.#.remote.tags.*", takes = @Takes(check = Value.class)),
-                @Key(name = "entries.#.remote.fields.*", takes = @Takes(check = Value.class)),
-                @Key(name = "entries.#.remote.time", takes = @Takes(check = Value.class))
+                @Key(name = "entries.#.remote.tags.*", takes = @Takes(check = RowValue.class)),
+                @Key(name = "entries.#.remote.fields.*", takes = @Takes(check = RowValue.class)),
+                @Key(name = "entries.#.remote.time", takes = @Takes(check = RowValue.class))
             })
     public interface Influx {}
 
     /** {@code rmqtt-bridge-egress-http}. */
     @MoreKeys(
-            include = {All.class, Queue.class, Selection.class, Endpoint.class},
+            include = {All.class, Queue.class, Selection.class, RowKeys.class, Endpoint.class},
             manual = "bridges.md#HTTP",
             checks = HttpCheck.class,
             prefix = BRIDGE,
             keys = {
                 @Key(name = "headers.*", takes = @Takes(pattern = ASCII, expected = "printable ASCII")),
                 @Key(name = "batch_size", type = int.class, absent = "100", takes = @Takes(from = "1", to = "32768")),
-                @Key(name = "entries.#.remote.payload", takes = @Takes(check = Value.class))
+                @Key(name = "entries.#.remote.payload", takes = @Takes(check = RowValue.class))
             })
     public interface Http {}
 

@@ -3,7 +3,6 @@ package org.rmqtt.bridge.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.net.URLEncoder;
-import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.osgi.service.component.annotations.Component;
@@ -17,7 +16,6 @@ import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.Site;
-import org.rmqtt.bridge.settings.Placeholders;
 
 /** {@code rmqtt-bridge-egress-influxdb}: writes points through the v1 or v2 API. */
 @Component(
@@ -44,7 +42,7 @@ public final class InfluxEgress extends BridgePlugin {
 
     @Override
     protected Link link(Site site) {
-        List<Placeholders> measurements = measurements(site.settings());
+        List<LineProtocol> entries = entries(site.settings());
         return new PostLink(
                 site,
                 new PostLink.Format(
@@ -52,27 +50,18 @@ public final class InfluxEgress extends BridgePlugin {
                         "Token",
                         "text/plain; charset=utf-8",
                         BATCH_SIZE,
-                        parcel -> line(measurements, parcel),
+                        parcel -> entries.get(parcel.route()).lines(parcel),
                         Collectors.joining("\n"),
                         true));
     }
 
     @Override
     protected String describe(Table bridge, Parcel parcel) {
-        return line(measurements(bridge), parcel);
+        return entries(bridge).get(parcel.route()).lines(parcel);
     }
 
-    private static List<Placeholders> measurements(Table bridge) {
-        return bridge.tables("entries").stream()
-                .map(entry -> new Placeholders(entry.text("remote.measurement")))
-                .toList();
-    }
-
-    /** A point replaces one of the same series and time, so the message's number supplies the digits below a millisecond. */
-    private static String line(List<Placeholders> measurements, Parcel parcel) {
-        Instant received = Instant.ofEpochMilli(parcel.message().createdMillis())
-                .plusNanos(Math.floorMod(parcel.message().number(), 1_000_000));
-        return LineProtocol.line(measurements.get(parcel.route()).fill(parcel::value), parcel.results(), received);
+    private static List<LineProtocol> entries(Table bridge) {
+        return bridge.tables("entries").stream().map(LineProtocol::new).toList();
     }
 
     private static String url(Table bridge) {

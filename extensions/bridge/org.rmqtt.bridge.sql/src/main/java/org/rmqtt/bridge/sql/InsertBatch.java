@@ -16,23 +16,32 @@ final class InsertBatch implements AutoCloseable {
     private final Connection connection;
     private final Dialect dialect;
     private final Map<String, Pending> byTable = new LinkedHashMap<>();
+    private final Set<TargetTable> described = new HashSet<>();
 
     InsertBatch(Connection connection, Dialect dialect) {
         this.connection = connection;
         this.dialect = dialect;
     }
 
-    void add(TargetTable table, List<Object> row) throws SQLException {
+    void add(TargetTable table, TargetTable.Row source) throws SQLException {
         Pending pending = byTable.get(table.name());
-        List<Object> key = table.key(row);
-        // one statement of PostgreSQL cannot upsert a key twice
-        if (pending != null && (!pending.sql.equals(table.insert()) || pending.keys.contains(key))) {
-            execute();
-            pending = null;
-        }
-        if (pending == null) {
+        if (pending == null || !pending.sql.equals(table.insert())) {
+            if (pending != null) {
+                execute();
+            }
             pending = new Pending(table.insert(), connection.prepareStatement(table.insert()), new HashSet<>());
             byTable.put(table.name(), pending);
+        }
+        if (described.add(table)) {
+            table.describe(pending.statement);
+        }
+        List<Object> row = table.convert(source);
+        List<Object> key = table.key(row);
+        // one statement of PostgreSQL cannot upsert a key twice
+        if (pending.keys.contains(key)) {
+            execute();
+            add(table, source);
+            return;
         }
         if (!key.isEmpty()) {
             pending.keys.add(key);

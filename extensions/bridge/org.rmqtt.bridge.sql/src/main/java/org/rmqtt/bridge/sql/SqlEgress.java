@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.rmqtt.api.config.Table;
@@ -44,9 +45,13 @@ public final class SqlEgress extends BridgePlugin {
     protected String describe(Table bridge, Parcel parcel) {
         TargetTable table =
                 new TargetTable(Dialect.of(bridge), bridge.tables("entries").get(parcel.route()));
-        Iterator<Object> values = table.row(parcel).iterator();
-        Map<String, Object> row = new LinkedHashMap<>();
-        table.columns().forEach(column -> row.put(column, values.next()));
-        return Values.json(row);
+        StringJoiner lines = new StringJoiner("\n");
+        for (TargetTable.Row row : table.rows(parcel)) {
+            Iterator<Object> values = row.values().iterator();
+            Map<String, Object> byColumn = new LinkedHashMap<>();
+            table.columns().forEach(column -> byColumn.put(column, values.next()));
+            lines.add(Values.json(byColumn));
+        }
+        return lines.toString();
     }
 }

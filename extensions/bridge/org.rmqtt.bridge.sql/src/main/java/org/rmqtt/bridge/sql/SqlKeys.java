@@ -13,7 +13,8 @@ import org.rmqtt.bridge.settings.CommonKeys;
 import org.rmqtt.bridge.settings.CommonKeys.All;
 import org.rmqtt.bridge.settings.CommonKeys.Queue;
 import org.rmqtt.bridge.settings.CommonKeys.Selection;
-import org.rmqtt.bridge.settings.CommonKeys.Value;
+import org.rmqtt.bridge.settings.RowKeys;
+import org.rmqtt.bridge.settings.RowKeys.RowValue;
 
 /** The keys of the SQL bridge. */
 public final class SqlKeys {
@@ -24,7 +25,7 @@ public final class SqlKeys {
 
     /** {@code rmqtt-bridge-egress-sql}. */
     @MoreKeys(
-            include = {All.class, Queue.class, Selection.class},
+            include = {All.class, Queue.class, Selection.class, RowKeys.class},
             manual = "databases.md#PostgreSQL and MariaDB",
             checks = SqlCheck.class,
             prefix = BRIDGE,
@@ -47,7 +48,7 @@ public final class SqlKeys {
                         name = "entries.#.remote.table",
                         absent = "mqtt_messages",
                         takes = @Takes(pattern = TABLE, expected = TABLE_FORM)),
-                @MoreKeys.Key(name = "entries.#.remote.columns.*", takes = @Takes(check = Value.class)),
+                @MoreKeys.Key(name = "entries.#.remote.columns.*", takes = @Takes(check = RowValue.class)),
                 @MoreKeys.Key(name = "entries.#.remote.key", type = String[].class, takes = @Takes(CHOICES))
             })
     public interface Sql {}

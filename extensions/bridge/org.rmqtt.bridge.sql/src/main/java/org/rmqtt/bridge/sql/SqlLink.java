@@ -33,7 +33,7 @@ final class SqlLink implements Link {
     private static final int VALUE_OVERHEAD = 128;
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private record Row(Parcel parcel, List<Object> values) {}
+    private record Row(Parcel parcel, List<TargetTable.Row> values) {}
 
     private final Site site;
     private final Dialect dialect;
@@ -100,14 +100,18 @@ final class SqlLink implements Link {
 
     @Override
     public boolean send(Parcel parcel) throws SQLException, InterruptedException, ExecutionException {
-        List<Object> values = tables.get(parcel.route()).row(parcel);
+        List<TargetTable.Row> values = tables.get(parcel.route()).rows(parcel);
         long bytes = 0;
-        for (Object value : values) {
-            bytes += VALUE_OVERHEAD + maxBytes(value);
-        }
-        if (bytes > maxRowBytes) {
-            throw new IllegalArgumentException(
-                    "the row may exceed the server's packet size of " + maxRowBytes + " bytes");
+        for (TargetTable.Row row : values) {
+            long rowBytes = 0;
+            for (Object value : row.values()) {
+                rowBytes += VALUE_OVERHEAD + maxBytes(value);
+            }
+            if (rowBytes > maxRowBytes) {
+                throw new IllegalArgumentException(
+                        "the row may exceed the server's packet size of " + maxRowBytes + " bytes");
+            }
+            bytes += rowBytes;
         }
         batch.add(new Row(parcel, values));
         batchBytes += bytes;
@@ -143,7 +147,9 @@ final class SqlLink implements Link {
             for (Row row : rows) {
                 long id = id(row.parcel);
                 if (!inserted.contains(id) && ids.add(id)) {
-                    inserts.add(tables.get(row.parcel.route()), row.values);
+                    for (TargetTable.Row values : row.values) {
+                        inserts.add(tables.get(row.parcel.route()), values);
+                    }
                 }
             }
             inserts.execute();

@@ -1,9 +1,11 @@
 package org.rmqtt.bridge.sql;
 
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -18,12 +20,21 @@ final class TargetTable {
             List.of("time", "topic", "clientid", "payload", "value", "bytes");
     private static final Pattern NUMBER = Pattern.compile("[+-]?\\d{1,30}(\\.\\d{1,30})?([eE][+-]?\\d{1,2})?");
 
+    /**
+     * One row of a message.
+     *
+     * @param values in the order of the columns; some may be null
+     * @param received when the broker received the message
+     */
+    record Row(List<Object> values, Instant received) {}
+
     private final Dialect dialect;
     private final String name;
     private final List<String> columns;
     private final List<String> resultKeys;
     private final List<Integer> keyIndexes;
     private final String insert;
+    private final TimeColumns times;
 
     TargetTable(Dialect dialect, Table entry) {
         this.dialect = dialect;
@@ -33,6 +44,7 @@ final class TargetTable {
         resultKeys = mapped.stream().map("remote.columns."::concat).toList();
         keyIndexes = entry.texts("remote.key").stream().map(columns::indexOf).toList();
         insert = dialect.insert(name, columns, entry.texts("remote.key"));
+        times = new TimeColumns(entry, mapped);
     }
 
     String name() {
@@ -58,12 +70,32 @@ final class TargetTable {
         }
     }
 
-    /** The values in the order of the columns; some may be null. */
-    List<Object> row(Parcel parcel) {
-        if (!resultKeys.isEmpty()) {
-            return resultKeys.stream().map(parcel.results()::get).toList();
+    /** Reads the column types for {@link #convert}, once in each transaction. */
+    void describe(PreparedStatement insertStatement) throws SQLException {
+        times.describe(dialect, insertStatement);
+    }
+
+    /** The values to bind, with times converted for the types of their columns. */
+    List<Object> convert(Row row) throws SQLException {
+        List<Object> values = new ArrayList<>(row.values.size());
+        for (Object value : row.values) {
+            values.add(times.convert(values.size(), value, row.received));
         }
-        Message message = parcel.message();
+        return values;
+    }
+
+    /** The rows of a message: at least one. */
+    List<Row> rows(Parcel parcel) {
+        Instant received = Instant.ofEpochMilli(parcel.message().createdMillis());
+        if (resultKeys.isEmpty()) {
+            return List.of(new Row(defaultValues(parcel.message()), received));
+        }
+        return parcel.rows().stream()
+                .map(results -> new Row(resultKeys.stream().map(results::get).toList(), received))
+                .toList();
+    }
+
+    private static List<Object> defaultValues(Message message) {
         String text = Values.decode(message.payload())
                 .filter(decoded -> decoded.indexOf(0) < 0)
                 .orElse(null);
@@ -76,10 +108,13 @@ final class TargetTable {
                 text == null ? message.payload() : null);
     }
 
-    /** The values of the upsert key; empty for a plain insert. */
+    /** The values of the upsert key as text, so that 1 equals "1"; empty for a plain insert. */
     List<Object> key(List<Object> row) {
         return keyIndexes.isEmpty()
                 ? List.of()
-                : keyIndexes.stream().map(row::get).toList();
+                : keyIndexes.stream()
+                        .map(row::get)
+                        .<Object>map(value -> value == null ? null : Values.text(value))
+                        .toList();
     }
 }
