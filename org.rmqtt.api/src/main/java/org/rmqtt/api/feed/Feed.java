@@ -1,6 +1,7 @@
 package org.rmqtt.api.feed;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ProviderType;
@@ -13,6 +14,8 @@ import org.rmqtt.api.mqtt.Message;
  */
 @ProviderType
 public interface Feed extends AutoCloseable {
+    /** The topic of every message that was {@linkplain Publisher#append appended}. It is no valid topic name, so no client can forge one. */
+    String APPENDED = "$feed/#";
 
     /** Some messages in their order. What is not acknowledged comes again to whoever reads the feed next. */
     @ProviderType
@@ -27,6 +30,9 @@ public interface Feed extends AutoCloseable {
         default void acknowledge() {
             acknowledge(messages().size());
         }
+
+        /** Acknowledges the message at an index, while earlier ones stay in the queue. */
+        void acknowledgeOne(int index);
 
         /** Whether these messages are not this reader's business any more: they come again, or have been dropped. */
         boolean isWithdrawn();
@@ -56,6 +62,9 @@ public interface Feed extends AutoCloseable {
 
     /** The queue as it was a quarter of a second ago at most. */
     Queue queue();
+
+    /** The message that was queued last, while it waits behind the window. As old as {@link #queue}; empty after a restart or failover. */
+    Optional<Message> newest();
 
     /** Adds the retained messages of some of its filters to the queue, if this node reads it. */
     void addRetained(Set<String> filters);

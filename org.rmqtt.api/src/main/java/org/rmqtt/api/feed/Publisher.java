@@ -27,6 +27,15 @@ public interface Publisher extends AutoCloseable {
         return publish(message, Duration.ZERO);
     }
 
+    /**
+     * Appends a message to the queue of one feed, on whichever node has it. It gets QoS 1, a new number and the topic {@link Feed#APPENDED}.
+     * No subscriber and no interceptor sees it.
+     *
+     * @param feed one that is open on this node
+     * @return as for {@link #publish}; it also fails if the queue does not exist yet
+     */
+    CompletionStage<Void> append(Feed feed, Message message);
+
     /** Whether so much waits, 4,096 messages or 8 MB, that the caller should wait for its last one. */
     boolean isBusy();
 

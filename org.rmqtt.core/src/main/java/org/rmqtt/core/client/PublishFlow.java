@@ -28,6 +28,7 @@ import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.topic.DelayedTopic;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * The stages of a client's PUBLISH, from top to bottom: checks, interceptors, authorizers, admission (MQTT 5.0 sections 3.3 and 4.3).
@@ -130,12 +131,13 @@ final class PublishFlow {
 
     /** A message of a plug-in, which is answered with PUBACK whatever its QoS. */
     void onInner(Message message, int packetId, long delaySeconds) {
-        intercept(new Incoming(
-                MessageTime.fromMachine(message, context.env())
-                        .withNumber(context.delivery().nextNumber()),
-                QoS.AT_LEAST_ONCE,
-                packetId,
-                delaySeconds > 0 ? delaySeconds : NOW));
+        Message numbered = MessageTime.fromMachine(message, context.env())
+                .withNumber(context.delivery().nextNumber());
+        if (DirectTopics.isAppended(message.topic())) {
+            accept(numbered, QoS.AT_LEAST_ONCE, packetId, NOW);
+        } else {
+            intercept(new Incoming(numbered, QoS.AT_LEAST_ONCE, packetId, delaySeconds > 0 ? delaySeconds : NOW));
+        }
     }
 
     private long nextInRow() {

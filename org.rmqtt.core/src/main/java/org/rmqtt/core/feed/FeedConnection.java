@@ -3,15 +3,18 @@ package org.rmqtt.core.feed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.feed.Feed;
@@ -32,6 +35,7 @@ import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.session.FeedQueue;
+import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
 
 /** The connection to one queue of a feed: makes batches of what the session sends, and PUBACKs of acknowledgements. */
@@ -54,11 +58,15 @@ final class FeedConnection extends InnerConnection {
     private boolean isAsking;
     private volatile boolean isSubscribed;
     private volatile Feed.Queue queue;
+    private volatile Message newest;
 
     private final class Part implements Feed.Batch {
         final List<Message> all = new ArrayList<>();
         int[] packetIds = new int[8];
+        /** The first message that is not acknowledged. */
         int cursor;
+
+        final BitSet acknowledged = new BitSet();
         volatile boolean isDropped;
 
         @Override
@@ -69,25 +77,37 @@ final class FeedConnection extends InnerConnection {
         @Override
         public void acknowledge(int count) {
             Objects.checkIndex(count, all.size() + 1);
+            acknowledge(0, count);
+        }
+
+        @Override
+        public void acknowledgeOne(int index) {
+            Objects.checkIndex(index, all.size());
+            acknowledge(index, index + 1);
+        }
+
+        private void acknowledge(int from, int to) {
             if (!isWithdrawn()) {
                 onLoop(() -> {
-                    advance(count);
+                    advance(from, to);
                     goOn();
                 });
             }
         }
 
-        void advance(int count) {
+        void advance(int from, int to) {
             // the window opens afterwards, so that the session sends a batch and not one for each
             boolean wasFlowing = isFlowing;
             isFlowing = false;
-            for (; cursor < count; cursor++) {
+            for (int i = acknowledged.nextClearBit(from); i < to; i = acknowledged.nextClearBit(i)) {
+                acknowledged.set(i);
                 messages--;
-                bytes -= FeedQueue.bytesOf(all.get(cursor));
-                if (packetIds[cursor] != 0) {
-                    say(new PubAck(packetIds[cursor], ReasonCode.SUCCESS, PropertySet.NONE));
+                bytes -= FeedQueue.bytesOf(all.get(i));
+                if (packetIds[i] != 0) {
+                    say(new PubAck(packetIds[i], ReasonCode.SUCCESS, PropertySet.NONE));
                 }
             }
+            cursor = acknowledged.nextClearBit(cursor);
             isFlowing = wasFlowing;
             if (cursor == all.size()) {
                 parts.remove(this);
@@ -188,11 +208,20 @@ final class FeedConnection extends InnerConnection {
                 .orElse(waiting.oldestMillis());
         // the session knows nothing of those with QoS 0 that are under way
         long unknown = parts.stream()
-                .mapToLong(part -> Arrays.stream(part.packetIds, part.cursor, part.all.size())
-                        .filter(id -> id == 0)
+                .mapToLong(part -> IntStream.range(part.cursor, part.all.size())
+                        .filter(i -> part.packetIds[i] == 0 && !part.acknowledged.get(i))
                         .count())
                 .sum();
         queue = new Feed.Queue(waiting.messages() + unknown, waiting.bytes() + bytes, oldest, waiting.dropped());
+        newest = session().outbound().feed().newest();
+    }
+
+    Optional<Message> newest() {
+        return isClosed() ? Optional.empty() : Optional.ofNullable(newest).map(FeedConnection::forReader);
+    }
+
+    private static Message forReader(Message message) {
+        return DirectTopics.isAppended(message.topic()) ? message.withTopic(Feed.APPENDED) : message;
     }
 
     Feed.Queue queue() {
@@ -210,7 +239,7 @@ final class FeedConnection extends InnerConnection {
                 filling = null;
                 for (Part part : List.copyOf(parts)) {
                     part.isDropped = true;
-                    part.advance(part.all.size());
+                    part.advance(0, part.all.size());
                 }
                 count = session().outbound().feed().clear((int) count);
                 isFlowing = wasFlowing;
@@ -279,9 +308,10 @@ final class FeedConnection extends InnerConnection {
             filling.packetIds = Arrays.copyOf(filling.packetIds, 2 * place);
         }
         filling.packetIds[place] = packetId;
-        filling.all.add(message);
+        Message read = forReader(message);
+        filling.all.add(read);
         messages++;
-        bytes += FeedQueue.bytesOf(message);
+        bytes += FeedQueue.bytesOf(read);
         return true;
     }
 

@@ -2,6 +2,7 @@ package org.rmqtt.core.feed;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -11,6 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MqttVersion;
@@ -22,6 +24,7 @@ import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.session.FeedQueue;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * A publisher with a clean session. It speaks MQTT 3.1.1, where a full disk makes a client wait; a refusal would let later
@@ -34,7 +37,8 @@ final class InnerPublisher extends InnerConnection implements Publisher {
     private static final long MOST_BYTES = 256L << 20;
     private static final int IN_A_TURN = 256;
 
-    private record Waiting(Message message, long delaySeconds, CompletableFuture<Void> done) {}
+    /** The feed is null for a message that is published. */
+    private record Waiting(Message message, long delaySeconds, NodeFeed feed, CompletableFuture<Void> done) {}
 
     private final Queue<Waiting> unsent = new ConcurrentLinkedQueue<>();
     private final AtomicInteger messages = new AtomicInteger();
@@ -58,15 +62,23 @@ final class InnerPublisher extends InnerConnection implements Publisher {
         if (!Topics.isValidName(message.topic())) {
             throw new IllegalArgumentException("the topic is empty, too long, or contains a wildcard");
         }
+        return submit(new Waiting(message, delay.toSeconds(), null, new CompletableFuture<>()));
+    }
+
+    @Override
+    public CompletionStage<Void> append(Feed feed, Message message) {
+        return submit(new Waiting(message, 0, (NodeFeed) feed, new CompletableFuture<>()));
+    }
+
+    private CompletionStage<Void> submit(Waiting waiting) {
         if (!isEnding && (messages.get() >= MOST_MESSAGES || bytes.get() >= MOST_BYTES)) {
             close();
         }
         if (isEnding) {
             return CompletableFuture.failedFuture(refusal());
         }
-        Waiting waiting = new Waiting(message, delay.toSeconds(), new CompletableFuture<>());
         messages.incrementAndGet();
-        bytes.addAndGet(FeedQueue.bytesOf(message));
+        bytes.addAndGet(FeedQueue.bytesOf(waiting.message));
         unsent.add(waiting);
         call();
         return waiting.done;
@@ -89,14 +101,34 @@ final class InnerPublisher extends InnerConnection implements Publisher {
                 loop().afterInput(this::call);
                 return;
             }
-            Waiting next = unsent.remove();
-            sent.add(next);
+            Waiting next = unsent.element();
+            Optional<Message> message = next.feed == null ? Optional.of(next.message) : addressed(next);
+            if (message.isEmpty()) {
+                close();
+                return;
+            }
+            sent.add(unsent.remove());
             packetId = packetId % 0xFFFF + 1;
-            say(next.message, packetId, next.delaySeconds);
+            say(message.get(), packetId, next.delaySeconds);
         }
         if (isClosed() || isEnding && !isConnected()) {
             closed();
         }
+    }
+
+    /** An appended message as a direct message for the feed's session; empty if there is none. */
+    private static Optional<Message> addressed(Waiting appended) {
+        Message message = appended.message;
+        return appended.feed
+                .appendTarget()
+                .map(clientId -> new Message(
+                        DirectTopics.of(clientId, Feed.APPENDED),
+                        message.payload(),
+                        QoS.AT_LEAST_ONCE,
+                        false,
+                        message.properties(),
+                        message.origin(),
+                        message.createdMillis()));
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.rmqtt.core.feed;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -9,6 +10,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.state.InnerIds;
 
 /**
@@ -26,6 +28,9 @@ final class NodeFeed implements Feed {
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean isPaused;
     private volatile boolean isClosed;
+
+    /** The queue that messages are appended to; null while there is none. */
+    private volatile Seat target;
 
     NodeFeed(Feeds feeds, long self, FeedSettings settings, Consumer<Batch> reader) {
         this.feeds = feeds;
@@ -62,6 +67,7 @@ final class NodeFeed implements Feed {
         }
         Seat current = isMember && !isLeaving && !settings.onEveryNode() ? common : own;
         Seat former = current == own ? common : own;
+        target = current.exists() ? current : former.exists() ? former : null;
         current.takeAfter(current == common && common.isAway() ? STEP_LOOKS * (rank + 1) : 0);
         current.subscribe(settings.filters());
         boolean isCovered = current.isSubscribed()
@@ -79,7 +85,7 @@ final class NodeFeed implements Feed {
         former.connection().ifPresent(open -> open.flow(!isPaused));
         current.connection()
                 .ifPresent(open -> open.flow(!isPaused && former.connection().isEmpty()));
-        if (isCovered) {
+        if (isCovered && target != null) {
             ready.complete(null);
         }
     }
@@ -87,6 +93,16 @@ final class NodeFeed implements Feed {
     /** Whether the node could go on alone without missing a message or taking the common queue along. */
     boolean isApart() {
         return common.connection().isEmpty() && !common.isHeld() && own.isSubscribed();
+    }
+
+    /** The client id of the queue that a message is appended to now; empty while there is no queue. */
+    Optional<String> appendTarget() {
+        return Optional.ofNullable(target).map(Seat::appendTarget);
+    }
+
+    @Override
+    public Optional<Message> newest() {
+        return connections().flatMap(open -> open.newest().stream()).findFirst();
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.rmqtt.core.feed;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;
@@ -30,6 +31,7 @@ final class Seat {
     private final long self;
     private final Function<String, FeedConnection> connector;
     private volatile FeedConnection connection;
+    private final AtomicBoolean wasAppendedTo = new AtomicBoolean();
     private Seen seen = Seen.of(null);
     private int vacantLooks;
     private int quietLooks;
@@ -41,6 +43,12 @@ final class Seat {
     }
 
     String clientId() {
+        return clientId;
+    }
+
+    /** The client id, for a message that is about to be appended: the queue does not end before it arrives. Any thread. */
+    String appendTarget() {
+        wasAppendedTo.set(true);
         return clientId;
     }
 
@@ -63,7 +71,7 @@ final class Seat {
             vacantLooks = -QUIET_LOOKS;
         }
         vacantLooks = connection != null || isElsewhere() ? 0 : vacantLooks + step;
-        quietLooks = now.filters.isEmpty() ? quietLooks + step : 0;
+        quietLooks = !wasAppendedTo.getAndSet(false) && now.filters.isEmpty() ? quietLooks + step : 0;
     }
 
     boolean exists() {
@@ -116,7 +124,7 @@ final class Seat {
 
     /** It takes no more, and ends when it is empty; tells whether nothing comes any more. */
     boolean retire() {
-        boolean isQuiet = quietLooks >= QUIET_LOOKS;
+        boolean isQuiet = quietLooks >= QUIET_LOOKS && !wasAppendedTo.get();
         connection().ifPresent(open -> {
             open.unsubscribe(seen.filters);
             if (isQuiet) {

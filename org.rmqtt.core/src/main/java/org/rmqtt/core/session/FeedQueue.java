@@ -31,6 +31,9 @@ public final class FeedQueue {
 
     private boolean isPruningLater;
 
+    /** The message that was queued last; it may have left the queue. */
+    private Message newest;
+
     FeedQueue(Outbound outbound, long node) {
         this.outbound = outbound;
         this.node = node;
@@ -65,6 +68,17 @@ public final class FeedQueue {
         return entry.qos() != QoS.AT_MOST_ONCE
                 || outbound.queue().inMemory() < MOST_IN_MEMORY
                         && outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
+    }
+
+    /** The message that was queued last; null if the queue is empty, or has not grown on this node. */
+    public Message newest() {
+        newest = outbound.queue().isEmpty() ? null : newest;
+        return newest == null ? null : outbound.shown(newest);
+    }
+
+    /** A message is being queued. */
+    void queued(Message message) {
+        newest = message;
     }
 
     /** A message has been put into the queue. */

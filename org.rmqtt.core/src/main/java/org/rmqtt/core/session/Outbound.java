@@ -313,6 +313,9 @@ public final class Outbound {
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
             updateQuota();
+            if (feed != null) {
+                feed.queued(entry.message());
+            }
         }
     }
 

@@ -1,5 +1,6 @@
 package org.rmqtt.core.topic;
 
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
 
 /**
@@ -19,6 +20,11 @@ public final class DirectTopics {
     /** Whether a topic is one of these. */
     public static boolean is(String topic) {
         return topic.startsWith(PREFIX);
+    }
+
+    /** Whether a topic is that of a message which a plug-in has appended to the queue of a feed. */
+    public static boolean isAppended(String topic) {
+        return is(topic) && topic.endsWith(Feed.APPENDED);
     }
 
     /** The receiver of such a topic. */

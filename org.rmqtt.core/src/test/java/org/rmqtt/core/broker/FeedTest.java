@@ -9,6 +9,7 @@ import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -124,6 +125,46 @@ class FeedTest {
         assertThat(underWay.isWithdrawn()).isTrue();
         expect(feed, 20_000, 20_010);
         assertThat(feed.queue().dropped()).isEqualTo(20_000);
+    }
+
+    @Test
+    void aMessageThatIsAcknowledgedAheadLeavesTheOthersQueued() throws InterruptedException {
+        Feed feed = open(bounded(3, 1 << 20), batches::add);
+        publish(0, 5, QoS.AT_LEAST_ONCE);
+        feed.setPaused(false);
+        batches.poll(1, TimeUnit.MINUTES).acknowledgeOne(1);
+
+        assertThat(batches.poll(1, TimeUnit.MINUTES).messages()).hasSize(1);
+        until(
+                "one is behind the window",
+                () -> feed.queue().messages() == 4 && feed.newest().isPresent());
+        assertThat(feed.newest().orElseThrow().payload()).asString(UTF_8).isEqualTo("000000004");
+
+        feed.close();
+        open(bounded(5, 1 << 20), batches::add).setPaused(false);
+        List<Integer> again = new ArrayList<>();
+        while (again.size() < 4) {
+            batches.poll(1, TimeUnit.MINUTES)
+                    .messages()
+                    .forEach(message -> again.add(Integer.parseInt(new String(message.payload(), UTF_8))));
+        }
+        assertThat(again).containsExactly(0, 2, 3, 4);
+    }
+
+    @Test
+    void anAppendedMessageReachesOnlyItsFeed() throws InterruptedException {
+        Feed other = open(FeedSettings.of("other", "#", "$feed/#"), batch -> {});
+        Feed feed = open(FeedSettings.of("a/b"), batches::add);
+        try (Publisher publisher = node().publisher("p")) {
+            await(publisher.append(feed, message(0, QoS.AT_MOST_ONCE)));
+            await(publisher.publish(message(1, QoS.AT_LEAST_ONCE)));
+        }
+
+        feed.setPaused(false);
+        assertThat(batches.poll(1, TimeUnit.MINUTES).messages())
+                .extracting(Message::topic)
+                .containsExactly(Feed.APPENDED);
+        assertThat(await(other.clear())).isOne();
     }
 
     @Test

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
@@ -72,6 +73,31 @@ class ClusterFeedTest extends ClusterScenario {
         settle();
         assertThat(batches).isEmpty();
         assertThat(batch.isWithdrawn()).isTrue();
+    }
+
+    @Seeded
+    void appendedMessagesSurviveTheLossOfTheReadingNode(long seed) {
+        SimCluster cluster = create(seed, SimCluster.Settings.of(3)).start();
+        openPaused(1, FeedSettings.of("f"));
+        Feed feed = openPaused(2, FeedSettings.of("f"));
+        List<String> texts = IntStream.range(0, 20).mapToObj(Integer::toString).toList();
+        try (Publisher publisher = runtime(2).publisher("p")) {
+            for (String text : texts) {
+                CompletionStage<Void> stored =
+                        publisher.append(feed, message(Origin.Kind.SYSTEM, 2, text, QoS.AT_MOST_ONCE));
+                if (text.equals("10")) {
+                    cluster.node(1).kill();
+                }
+                await(stored);
+            }
+        }
+
+        feed.setPaused(false);
+        List<String> read = new ArrayList<>();
+        while (read.size() < texts.size()) {
+            nextBatch().messages().forEach(message -> read.add(SimClient.text(message.payload())));
+        }
+        assertThat(read).isEqualTo(texts);
     }
 
     @Seeded
