@@ -1,8 +1,11 @@
 package org.rmqtt.api.bridge;
 
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.rmqtt.api.mqtt.Message;
 
 /** One bridge on this node. Its plug-in registers it as a service. Thread-safe; nothing blocks. */
 @ConsumerType
@@ -45,6 +48,42 @@ public interface BridgeControl {
             long lastErrorMillis,
             Map<String, Long> counters,
             Map<String, Long> gauges) {}
+
+    /**
+     * A message that could not be delivered, and is stored until it is retried or purged.
+     *
+     * @param id identifies it in the store
+     * @param isIncoming whether it came from the remote system
+     * @param reason why it was rejected
+     * @param rejectedMillis when that was
+     * @param message as the bridge received it
+     */
+    record DeadLetter(String id, boolean isIncoming, String reason, long rejectedMillis, Message message) {}
+
+    /** The oldest dead letters, if this node has the bridge's store. */
+    default List<DeadLetter> deadLetters(int limit) {
+        return List.of();
+    }
+
+    /**
+     * Starts to send dead letters again, if this node has the bridge's store. One that is rejected again returns to the store.
+     *
+     * @param id one of {@link #deadLetters}, or empty for all
+     * @return how many are sent
+     */
+    default long retryDeadLetters(String id) {
+        return 0;
+    }
+
+    /**
+     * Deletes dead letters, if this node has the bridge's store.
+     *
+     * @param id one of {@link #deadLetters}, or empty for all
+     * @return completes with how many were deleted
+     */
+    default CompletionStage<Long> purgeDeadLetters(String id) {
+        return CompletableFuture.completedFuture(0L);
+    }
 
     /** How it is now. */
     View view();

@@ -18,7 +18,7 @@ public interface BridgeTester {
     String HEADER = "RMQTT-Bridge-Testers";
 
     /**
-     * Connects and disconnects, without sending or consuming a message. Blocks, and can be interrupted.
+     * Connects and checks as far as possible that a write would succeed, without sending or consuming a message. Blocks, and can be interrupted.
      *
      * @param context that of the caller, since the plug-in's bundle may have none
      * @param properties the keys of one bridge, each with the prefix {@code bridges.0.}

@@ -159,8 +159,8 @@ public final class Arrival {
         return variables;
     }
 
-    Message raw() {
-        return message(Words.line(remoteTopic).replaceAll("[\\p{Cc}\\p{Cn}\\p{Cs}]", "?"), QoS.AT_LEAST_ONCE, false, 0);
+    Message raw(QoS qos, boolean retain) {
+        return message(Words.line(remoteTopic).replaceAll("[\\p{Cc}\\p{Cn}\\p{Cs}]", "?"), qos, retain, 0);
     }
 
     private MessageProperties fromHeaders() {

@@ -44,6 +44,9 @@ final class Bridge implements BridgeControl {
     /** Null if each node takes messages in, and none go out. */
     private final Feed feed;
 
+    /** Null if dead letters are not stored. */
+    private final DeadLetterStore deadLetters;
+
     private final Thread thread;
 
     private volatile State state = State.STANDBY;
@@ -51,6 +54,9 @@ final class Bridge implements BridgeControl {
     private volatile long endNanos;
     private volatile boolean isOpening;
     private volatile String warning = "";
+
+    /** Why the destination seems to reject all messages; empty if it does not. */
+    private volatile String rejecting = "";
 
     /** Null until it is known. */
     private volatile ClusterView cluster;
@@ -78,12 +84,16 @@ final class Bridge implements BridgeControl {
         List<Route> routes = plugin.routes(settings);
         isIngress = routes.isEmpty();
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
-        outlet = new Outlet(site, routes, queue.maxAge());
+        outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime);
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
                 : runtime.feed(queue, outlet::offer);
         site.setFeed(feed);
         flow(false);
+        deadLetters = settings.number("dead_letters.max_messages") == 0
+                ? null
+                : new DeadLetterStore(site, settings.flag("on_every_node"));
+        site.setDeadLetters(deadLetters == null ? null : deadLetters.feed());
         thread.start();
     }
 
@@ -138,6 +148,9 @@ final class Bridge implements BridgeControl {
         if (outlet.sweep()) {
             disconnect(true);
         }
+        if (deadLetters != null) {
+            deadLetters.step();
+        }
         boolean isPaused = site.settings().flag("paused");
         if (isPaused || feed != null && !feed.isHere() || isLeftToTheCluster()) {
             finish();
@@ -189,6 +202,9 @@ final class Bridge implements BridgeControl {
             if (isLeftToTheCluster()) {
                 return;
             }
+            if (deadLetters != null) {
+                deadLetters.awaitReady();
+            }
             if (link == null) {
                 linkNode = actsFor(cluster);
                 site.setNode(linkNode);
@@ -218,13 +234,14 @@ final class Bridge implements BridgeControl {
         }
         site.runtime().cluster().thenAccept(this::see);
         warning = link == null ? "" : link.warning();
+        rejecting = outlet.trouble();
         if (!isOpen) {
             return;
         }
         site.inlet().check();
         long now = System.nanoTime();
         boolean hasAnswer = outlet.takeAnswer();
-        if (hasAnswer || outlet.isEmpty()) {
+        if (outlet.takeRejection() || hasAnswer || outlet.isIdle()) {
             answeredNanos = now;
         }
         if (hasAnswer || now - openedNanos > STEADY_NANOS) {
@@ -238,6 +255,7 @@ final class Bridge implements BridgeControl {
                 throw new IOException(trouble);
             }
         }
+        trouble = trouble.isEmpty() ? rejecting : trouble;
         if (!trouble.isEmpty()) {
             become(State.DOWN, trouble);
         } else if (state != State.DOWN || answeredNanos == now) {
@@ -252,8 +270,7 @@ final class Bridge implements BridgeControl {
             become(State.DOWN, Words.of(cause));
         }
         disconnect(false);
-        pauseNanos = Math.min(
-                2 * pauseNanos, site.settings().duration("reconnect_interval").toNanos());
+        pauseNanos = Math.min(2 * pauseNanos, site.reconnectInterval().toNanos());
         retryNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
     }
 
@@ -284,7 +301,7 @@ final class Bridge implements BridgeControl {
             while (isOpen
                     && state != State.DOWN
                     && !isWithdrawn
-                    && !outlet.isEmpty()
+                    && !outlet.isIdle()
                     && System.nanoTime() - deadline < 0) {
                 outlet.send(link);
                 site.inlet().check();
@@ -349,6 +366,9 @@ final class Bridge implements BridgeControl {
         if (feed != null) {
             feed.close();
         }
+        if (deadLetters != null) {
+            deadLetters.close();
+        }
     }
 
     private String server() {
@@ -375,12 +395,29 @@ final class Bridge implements BridgeControl {
                 last.words(),
                 last.millis(),
                 site.meters().counters(),
-                site.meters().gauges(site.queue()));
+                site.meters().gauges(site.queue(), deadLetters == null ? 0 : deadLetters.count()));
     }
 
     @Override
     public String warning() {
-        return warning;
+        return warning.isEmpty() && deadLetters != null && deadLetters.count() > 0
+                ? "has dead letters; retry or purge them"
+                : warning;
+    }
+
+    @Override
+    public List<DeadLetter> deadLetters(int limit) {
+        return deadLetters == null ? List.of() : deadLetters.list(limit);
+    }
+
+    @Override
+    public long retryDeadLetters(String id) {
+        return deadLetters == null ? 0 : deadLetters.retry(id);
+    }
+
+    @Override
+    public CompletionStage<Long> purgeDeadLetters(String id) {
+        return deadLetters == null ? CompletableFuture.completedFuture(0L) : deadLetters.purge(id);
     }
 
     @Override
@@ -408,6 +445,10 @@ final class Bridge implements BridgeControl {
         try {
             tried = plugin.link(beside);
             tried.open();
+            tried.test();
+            if (state == State.DOWN && !rejecting.isEmpty()) {
+                throw new IOException(rejecting);
+            }
             result.complete(null);
         } catch (Exception | LinkageError e) {
             result.completeExceptionally(e);

@@ -179,6 +179,7 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
         try {
             link = link(site);
             link.open();
+            link.test();
         } catch (Exception | LinkageError e) {
             throw new IOException(Words.of(e), e);
         } finally {
@@ -241,6 +242,8 @@ public abstract class BridgePlugin implements Readiness, PluginFigures, BridgeTe
                 view.gauges().get("queue_messages"),
                 "queue_bytes",
                 view.gauges().get("queue_bytes"),
+                "dead_letters",
+                view.gauges().get("dead_letters"),
                 "down",
                 view.state() == BridgeControl.State.DOWN ? 1L : 0L));
     }

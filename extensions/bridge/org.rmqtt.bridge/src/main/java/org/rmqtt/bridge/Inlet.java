@@ -1,22 +1,22 @@
 package org.rmqtt.bridge;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import org.rmqtt.api.config.Table;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.UserProperty;
 
 /** What one connection of a link says to the broker: messages, and that it has failed. Thread-safe. */
 public final class Inlet {
@@ -123,7 +123,7 @@ public final class Inlet {
                         site.meters().waited(message.createdMillis());
                     });
         } catch (IllegalArgumentException e) {
-            refuse(arrival, Words.of(e));
+            refuse(new Rejection(arrival.raw(qos, retain), true, mapping.entry(), topic, Words.of(e)));
         }
     }
 
@@ -171,57 +171,72 @@ public final class Inlet {
 
     /** A message is of no use. */
     public void refuse(Arrival arrival, String why) {
-        site.meters().add(Meters.Count.REFUSED, 1);
-        deadLetter(arrival.raw(), why);
+        refuse(new Rejection(arrival.raw(QoS.AT_LEAST_ONCE, false), true, -1, "", why));
     }
 
-    CompletableFuture<Void> deadLetter(Message message, String why) {
+    private void refuse(Rejection incoming) {
+        site.meters().add(Meters.Count.REFUSED, 1);
+        deadLetter(incoming);
+    }
+
+    /** Stores a dead letter, and publishes it to {@code dead_letter_topic}. */
+    CompletableFuture<Void> deadLetter(Rejection letter) {
+        Message message = letter.message();
         site.meters()
                 .complain("a message on topic " + Words.line(message.topic()) + " cannot be delivered: "
-                        + Words.line(why));
+                        + letter.reason());
+        CompletableFuture<Void> done = site.deadLetters() == null ? DONE : append(site.deadLetters(), letter);
         String topic = site.settings().text("dead_letter_topic");
-        if (topic.isEmpty() || topic.equals(message.topic())) {
-            return DONE;
-        }
-        MessageProperties had = message.properties();
-        List<UserProperty> users = new ArrayList<>(List.of(
-                new UserProperty("bridge", site.name()),
-                new UserProperty("topic", message.topic()),
-                new UserProperty("reason", Words.line(why).replaceAll("[\\p{Cc}\\p{Cn}\\p{Cs}]", "?")),
-                new UserProperty(Trail.NAME, site.trail().extend(message))));
-        had.userProperties().stream()
-                .filter(user -> !user.name().equals(Trail.NAME))
-                .forEach(users::add);
-        Origin from = message.origin();
-        return publish(
-                new Message(
-                        topic,
-                        message.payload(),
-                        QoS.AT_LEAST_ONCE,
-                        false,
-                        new MessageProperties(
-                                had.payloadIsUtf8(),
-                                MessageProperties.NO_EXPIRY,
-                                had.contentType(),
-                                had.responseTopic(),
-                                had.correlationData(),
-                                users),
-                        new Origin(
-                                Origin.Kind.SYSTEM,
-                                site.runtime().nodeId(),
-                                from.clientId(),
-                                from.username(),
-                                from.remoteAddress()),
-                        System.currentTimeMillis()),
-                Duration.ZERO);
+        return topic.isEmpty() || topic.equals(message.topic())
+                ? done
+                : publish(
+                        letter.announcement(
+                                topic,
+                                site.name(),
+                                site.trail().extend(message),
+                                site.runtime().nodeId()),
+                        Duration.ZERO);
     }
 
-    private synchronized CompletableFuture<Void> publish(Message message, Duration delay) {
+    /** Queues an outgoing dead letter again, or publishes an incoming one with the present expressions of its entry. */
+    CompletableFuture<Void> retry(Rejection letter) {
+        if (!letter.isIncoming() && site.feed() != null) {
+            return append(site.feed(), letter);
+        }
+        if (letter.localTopic().isEmpty()) {
+            return deadLetter(letter);
+        }
+        Message message = letter.message();
+        Arrival arrival = new Arrival(message.topic(), message.payload(), message.origin());
+        arrival.byMqtt(
+                message.properties(),
+                message.origin().username(),
+                message.origin().remoteAddress());
+        List<Table> entries = site.settings().tables("entries");
+        boolean hasEntry = letter.entry() >= 0 && letter.entry() < entries.size();
+        take(
+                arrival,
+                hasEntry ? mapping(entries.get(letter.entry())) : Mapping.NONE,
+                letter.localTopic(),
+                message.qos(),
+                message.retain());
+        return taken();
+    }
+
+    private CompletableFuture<Void> append(Feed feed, Rejection letter) {
+        return submit(to -> to.append(feed, letter.encode(site.runtime().nodeId(), System.currentTimeMillis())));
+    }
+
+    private CompletableFuture<Void> publish(Message message, Duration delay) {
+        return submit(to -> to.publish(message, delay));
+    }
+
+    private synchronized CompletableFuture<Void> submit(Function<Publisher, CompletionStage<Void>> action) {
         if (isClosed) {
             last = CompletableFuture.failedFuture(new IllegalStateException("the connection is closed"));
         } else {
             publisher = publisher == null ? site.runtime().publisher(site.name()) : publisher;
-            last = publisher.publish(message, delay).toCompletableFuture();
+            last = action.apply(publisher).toCompletableFuture();
             last.exceptionally(cause -> {
                 fail(cause);
                 return null;

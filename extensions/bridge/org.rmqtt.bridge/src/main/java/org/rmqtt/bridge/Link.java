@@ -6,8 +6,11 @@ package org.rmqtt.bridge;
  * link is made.
  */
 public interface Link {
-    /** Connects; a test of the connection does no more than this. */
+    /** Connects. */
     void open() throws Exception;
+
+    /** Called in place of {@link #begin} by a connection test: fails if a write could not succeed, as far as that can be known without one. */
+    default void test() throws Exception {}
 
     /** Begins to take messages in. */
     default void begin() throws Exception {}
@@ -16,7 +19,8 @@ public interface Link {
      * Sends a message, and tells the parcel what has become of it, now or later.
      *
      * @return false if it cannot be sent now; it is offered again, and nothing else before
-     * @throws IllegalArgumentException if it can never be sent; the message says why
+     * @throws RejectedException in place of {@link Parcel#refused}
+     * @throws IllegalArgumentException if it can never be sent, whatever the server's condition; it becomes a dead letter with this reason
      */
     default boolean send(Parcel parcel) throws Exception {
         throw new UnsupportedOperationException("this link does not send messages");

@@ -35,6 +35,7 @@ public final class Mapping {
     private final String conditionKey;
     private final Expression condition;
     private final String payloadKey;
+    private int entry = -1;
     private final Expression forEach;
     private final String zone;
 
@@ -47,6 +48,7 @@ public final class Mapping {
     }
 
     private Mapping(Table entry, List<String> keys) {
+        this.entry = Integer.parseInt(entry.path().replaceFirst(".*\\.(\\d+)\\.$", "$1"));
         boolean isEgress = entry.declares("local.when");
         conditionKey = isEgress ? "local.when" : "remote.when";
         payloadKey = isEgress ? "remote.payload" : "local.payload";
@@ -66,6 +68,11 @@ public final class Mapping {
     public static Mapping of(Table entry, String... keys) {
         Mapping mapping = new Mapping(entry, List.of(keys));
         return mapping.condition == null && mapping.values.isEmpty() ? NONE : mapping;
+    }
+
+    /** The index of its entry; -1 for {@link #NONE}. */
+    int entry() {
+        return entry;
     }
 
     boolean hasItems() {

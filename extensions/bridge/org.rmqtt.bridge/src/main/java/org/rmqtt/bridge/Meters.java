@@ -23,7 +23,8 @@ final class Meters {
         DROPPED,
         LOOPED,
         FILTERED,
-        FAILURES
+        FAILURES,
+        DEAD_LETTERS_DROPPED
     }
 
     record Trouble(String words, long millis) {}
@@ -34,6 +35,7 @@ final class Meters {
     private long sampledNanos = System.nanoTime();
     private long saidNanos = sampledNanos - QUIET_NANOS;
     private final AtomicLong ofQueue = new AtomicLong();
+    private final AtomicLong ofStore = new AtomicLong();
     private long passed;
     private long rate;
     private long waitedMillis;
@@ -83,6 +85,19 @@ final class Meters {
         }
     }
 
+    /** The same for the dead-letter store. */
+    void storeHasDropped(long all) {
+        long more = all - ofStore.getAndSet(all);
+        if (more > 0) {
+            add(Count.DEAD_LETTERS_DROPPED, more);
+            if (maySay()) {
+                LOG.warn(
+                        "Bridge {} dropped dead letters: its store is full or was purged, or they exceeded dead_letters.max_age",
+                        name);
+            }
+        }
+    }
+
     private synchronized boolean maySay() {
         boolean may = System.nanoTime() - saidNanos >= QUIET_NANOS;
         saidNanos = may ? System.nanoTime() : saidNanos;
@@ -110,7 +125,7 @@ final class Meters {
         return all;
     }
 
-    synchronized Map<String, Long> gauges(Feed.Queue queue) {
+    synchronized Map<String, Long> gauges(Feed.Queue queue, long deadLetters) {
         sample();
         Map<String, Long> all = new LinkedHashMap<>();
         all.put("queue_messages", queue.messages());
@@ -118,6 +133,7 @@ final class Meters {
         all.put(
                 "queue_age_seconds",
                 queue.oldestMillis() == 0 ? 0 : Math.max(0, System.currentTimeMillis() - queue.oldestMillis()) / 1000);
+        all.put("dead_letters", deadLetters);
         all.put("messages_per_second", rate);
         all.put("latency_millis", latencyMillis);
         return all;

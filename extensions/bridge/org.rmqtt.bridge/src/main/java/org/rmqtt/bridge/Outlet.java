@@ -2,75 +2,74 @@ package org.rmqtt.bridge;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Topics;
-import org.rmqtt.expression.Variables;
+import org.rmqtt.bridge.Parcel.Stage;
 
 /**
- * The messages of a bridge between its feed and the answer of the other side; the window of the feed bounds them. Confined
- * to the thread of the bridge but for {@link #offer} and the loads.
+ * The messages of a bridge between its feed and the server's response; the feed's window bounds them. Confined to the thread of the bridge,
+ * except for {@link #offer} and the outcomes of parcels.
  */
 final class Outlet {
+    /** Suspects are reported, and a window that does not move counts as stalled, after this time. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private static final int MAX_SENT_AHEAD = 1024;
+
     private final Site site;
-    private final List<Route> routes;
+    private final Router router;
+    private final LongSupplier clock;
+    private final long maxAgeMillis;
     private final Queue<Feed.Batch> offered = new ConcurrentLinkedQueue<>();
     private final Deque<Load> loads = new ArrayDeque<>();
     private final Deque<Parcel> unsent = new ArrayDeque<>();
-    private final long maxAgeMillis;
+
+    /** One for each entry. */
+    private final List<Suspects> suspects;
+
+    /** Rejected parcels and passed trials, on their way to the thread of the bridge. */
+    private final Queue<Parcel> undecided = new ConcurrentLinkedQueue<>();
+
+    /** Dead letters that could not be stored. */
+    private final Queue<Parcel> unstored = new ConcurrentLinkedQueue<>();
+
+    /** The ids of samples that were delivered before their turn. The oldest is evicted, and is then delivered twice. */
+    private final Set<String> sentAhead = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    private volatile boolean hasSentAhead;
     private volatile boolean hasAnswer;
+    private volatile boolean hasSuspects;
+    private boolean hasRejection;
 
-    /** The parcels of one batch, which is acknowledged when all are settled. */
-    final class Load {
-        private final Feed.Batch batch;
-        private final List<Parcel> parcels = new ArrayList<>();
-        private volatile int open;
+    /** The position of the last message that the feed has offered. */
+    private long position;
 
-        private Load(Feed.Batch batch) {
-            this.batch = batch;
-        }
+    /** The window counts as stalled from this time on, unless the number of open parcels changes. */
+    private long stallNanos;
 
-        Trail trail() {
-            return site.trail();
-        }
+    private int lastOpen;
 
-        void settle(Parcel parcel, Meters.Count as) {
-            boolean isLast;
-            synchronized (this) {
-                if (parcel.isAnswered) {
-                    return;
-                }
-                parcel.isAnswered = true;
-                isLast = --open == 0;
-            }
-            site.meters().add(as, 1);
-            if (!hasAnswer) {
-                hasAnswer = true;
-            }
-            if (isLast) {
-                site.meters().waited(parcel.message().createdMillis());
-                batch.acknowledge();
-            }
-        }
-
-        void refuse(Parcel parcel, String why) {
-            site.inlet().deadLetter(parcel.published, why).thenRun(() -> settle(parcel, Meters.Count.REFUSED));
-        }
-
-        private synchronized List<Parcel> unanswered() {
-            return parcels.stream().filter(parcel -> !parcel.isAnswered).toList();
-        }
+    Outlet(Site site, List<Route> routes, Duration maxAge, LongSupplier clock) {
+        this.site = site;
+        this.router = new Router(routes);
+        this.clock = clock;
+        this.maxAgeMillis = maxAge.toMillis();
+        this.suspects = routes.stream()
+                .map(route -> new Suspects(site.timeout().toNanos(), unsent))
+                .toList();
     }
 
-    Outlet(Site site, List<Route> routes, Duration maxAge) {
-        this.maxAgeMillis = maxAge.toMillis();
-        this.site = site;
-        this.routes = routes;
+    Site site() {
+        return site;
     }
 
     void offer(Feed.Batch batch) {
@@ -78,52 +77,104 @@ final class Outlet {
         site.wake();
     }
 
-    /** Forgets what is done; tells whether anything was under way that is not wanted any more. */
+    /** Forgets what is settled; returns whether the feed has withdrawn messages that were being sent. */
     boolean sweep() {
         offered.removeIf(Feed.Batch::isWithdrawn);
-        loads.removeIf(load -> load.open == 0);
-        return loads.removeIf(load -> load.batch.isWithdrawn());
+        loads.removeIf(load -> load.open() == 0);
+        boolean hasWithdrawn = loads.removeIf(Load::isWithdrawn);
+        if (hasWithdrawn) {
+            suspects.forEach(Suspects::removeWithdrawn);
+        }
+        return hasWithdrawn;
     }
 
-    boolean isEmpty() {
-        return loads.isEmpty() && offered.isEmpty();
+    /** Whether no response is awaited and nothing is to be sent. Suspects may still wait. */
+    boolean isIdle() {
+        return offered.isEmpty()
+                && open() <= suspects.stream().mapToInt(Suspects::size).sum();
     }
 
-    /** Whether an answer has come since the last call. */
+    private int open() {
+        return loads.stream().mapToInt(Load::open).sum();
+    }
+
+    /** Whether a message has been settled since the last call. */
     boolean takeAnswer() {
         boolean had = hasAnswer;
         hasAnswer = false;
         return had;
     }
 
-    /** Sends what the link takes. */
+    /** Whether the server has rejected a message or a batch since the last call. */
+    boolean takeRejection() {
+        boolean had = hasRejection;
+        hasRejection = false;
+        return had;
+    }
+
+    /** Why the destination of an entry seems to be at fault; empty if none does. */
+    String trouble() {
+        long now = clock.getAsLong();
+        return suspects.stream()
+                .filter(entry -> !entry.isEmpty() && now - entry.sinceNanos() >= PATIENCE_NANOS)
+                .map(Suspects::trouble)
+                .findFirst()
+                .orElse("");
+    }
+
+    // ---- sending
+
+    /** Sends what the link accepts. */
     void send(Link link) throws Exception {
+        long now = clock.getAsLong();
         for (int left = offered.size(); left > 0; left--) {
             unpack(offered.remove());
+            stallNanos = now + PATIENCE_NANOS;
         }
-        long now = System.currentTimeMillis();
+        decide(link, now);
+        long nowMillis = System.currentTimeMillis();
         Inlet inlet = site.inlet();
-        while (!unsent.isEmpty() && !inlet.hasFailed() && send(link, unsent.element(), now)) {
+        while (!unsent.isEmpty()
+                && !inlet.hasFailed()
+                && undecided.isEmpty()
+                && send(link, unsent.element(), now, nowMillis)) {
             unsent.remove();
         }
         link.flush();
+        if (hasSuspects && unsent.isEmpty() && suspects.stream().anyMatch(Suspects::hasNextProbe)) {
+            site.wake();
+        }
     }
 
-    private boolean send(Link link, Parcel parcel, long now) throws Exception {
-        if (!parcel.wasSent && isOld(parcel, now)) {
-            parcel.load.settle(parcel, Meters.Count.DROPPED);
+    private boolean send(Link link, Parcel parcel, long now, long nowMillis) throws Exception {
+        if (parcel.stage != Stage.UNSENT) {
             return true;
         }
-        if (parcel.failure != null) {
-            parcel.refused(parcel.failure);
+        String failure = parcel.failure;
+        if (hasSentAhead && sentAhead.remove(parcel.id())) {
+            parcel.load.settle(parcel);
+        } else if (!parcel.wasSent && isOld(parcel, nowMillis)) {
+            expire(parcel);
+        } else if (failure != null) {
+            deadLetter(parcel, Stage.UNSENT, failure);
+        } else if (!suspects.get(parcel.route()).holds(parcel, now)) {
+            return handOver(link, parcel);
+        }
+        return true;
+    }
+
+    private boolean handOver(Link link, Parcel parcel) throws Exception {
+        if (!parcel.load.move(parcel, Stage.UNSENT, Stage.IN_FLIGHT)) {
             return true;
         }
         try {
             if (!link.send(parcel)) {
-                return false;
+                return !parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.UNSENT);
             }
+        } catch (RejectedException e) {
+            rejected(parcel, Words.of(e));
         } catch (IllegalArgumentException e) {
-            parcel.refused(Words.of(e));
+            deadLetter(parcel, Stage.IN_FLIGHT, Words.of(e));
         }
         if (parcel.wasSent) {
             site.meters().add(Meters.Count.REPEATED, 1);
@@ -132,82 +183,212 @@ final class Outlet {
         return true;
     }
 
-    /** A retained message is a state, and only its own expiry ends it. */
-    private boolean isOld(Parcel parcel, long now) {
+    /** A retained message is a state, and only its own expiry ends it. A dead letter that is retried has the age of its retry. */
+    private boolean isOld(Parcel parcel, long nowMillis) {
         Message message = parcel.message();
-        return message.isExpired(now) || !message.retain() && now - message.createdMillis() > maxAgeMillis;
+        return parcel.queuedMillis == message.createdMillis() && message.isExpired(nowMillis)
+                || !message.retain() && nowMillis - parcel.queuedMillis > maxAgeMillis;
+    }
+
+    private void expire(Parcel parcel) {
+        String rejection = parcel.rejection;
+        if (rejection == null) {
+            settle(parcel, Meters.Count.DROPPED);
+        } else {
+            deadLetter(parcel, Stage.UNSENT, rejection);
+        }
     }
 
     private void unpack(Feed.Batch batch) {
-        Load load = new Load(batch);
-        boolean takesBridged = !routes.isEmpty() && site.settings().flag("forward_bridged");
+        Load load = new Load(this, batch);
         List<Message> messages = batch.messages();
         for (int place = 0; place < messages.size(); place++) {
-            Message message = messages.get(place);
-            if (site.trail().hasPassed(message) || !takesBridged && BridgeOrigin.marks(message.origin())) {
-                site.meters().add(Meters.Count.LOOPED, 1);
-                continue;
-            }
-            if (!route(load, place, message)) {
-                // its entry has gone while it waited
-                site.meters().add(Meters.Count.DROPPED, 1);
-            }
+            router.route(load, place, ++position, messages.get(place));
         }
-        load.open = load.parcels.size();
-        if (load.open == 0) {
+        if (load.open() == 0) {
             batch.acknowledge();
         } else {
             loads.add(load);
-            unsent.addAll(load.parcels);
+            unsent.addAll(load.parcels());
         }
-    }
-
-    /** Adds a parcel for each entry that accepts a message; returns whether any topic filter matches. */
-    private boolean route(Load load, int place, Message message) {
-        boolean isMatched = false;
-        Variables variables = null;
-        for (int i = 0; i < routes.size(); i++) {
-            Route route = routes.get(i);
-            if (!Topics.matches(route.filter(), message.topic())) {
-                continue;
-            }
-            isMatched = true;
-            Parcel parcel = new Parcel(load, place, message, i, route);
-            if (route.mapping() != Mapping.NONE) {
-                variables = variables == null ? Mapping.variables(message) : variables;
-                if (!parcel.map(variables)) {
-                    site.meters().add(Meters.Count.FILTERED, 1);
-                    continue;
-                }
-            }
-            load.parcels.add(parcel);
-        }
-        return isMatched;
     }
 
     /** The parcels that a message would become. They must not be settled. */
     List<Parcel> preview(Message message) {
-        Load load = new Load(null);
-        route(load, 0, message);
-        return load.parcels;
+        Load load = new Load(this, null);
+        router.match(load, message);
+        return load.parcels();
+    }
+
+    /** A batch was rejected as a whole: its parcels are next to be sent, in smaller batches. */
+    void putBack(List<Parcel> batch) {
+        hasRejection = true;
+        for (int i = batch.size() - 1; i >= 0; i--) {
+            Parcel parcel = batch.get(i);
+            if (parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.UNSENT)) {
+                parcel.wasSent = false;
+                unsent.addFirst(parcel);
+            }
+        }
     }
 
     /**
-     * The link is closed: what has no answer goes again, and what has one is not to come again.
+     * The link is closed: what has no response is sent again, and what has one leaves the queue.
      *
      * @param isNewLink whether what the link has noted is of no use
      */
     void rewind(boolean isNewLink) {
         unsent.clear();
         for (Load load : loads) {
-            List<Parcel> left = load.unanswered();
-            if (!left.isEmpty()) {
-                load.batch.acknowledge(left.get(0).place);
+            load.acknowledgeSettled();
+            unsent.addAll(load.rewind());
+            if (isNewLink) {
+                load.parcels().forEach(parcel -> parcel.note(null));
             }
-            unsent.addAll(left);
         }
-        if (isNewLink) {
-            unsent.forEach(parcel -> parcel.note(null));
+        suspects.forEach(Suspects::removeWithdrawn);
+    }
+
+    // ---- evidence
+
+    private void decide(Link link, long now) {
+        for (Parcel parcel = unstored.poll(); parcel != null; parcel = unstored.poll()) {
+            if (!parcel.load.isWithdrawn() && parcel.load.move(parcel, Stage.STORING, Stage.UNSENT)) {
+                unsent.addFirst(parcel);
+            }
         }
+        for (Parcel parcel = undecided.poll(); parcel != null; parcel = undecided.poll()) {
+            hasRejection = true;
+            parcel.wasSent = false;
+            if (!parcel.load.isWithdrawn()) {
+                suspects.get(parcel.route()).add(parcel, now);
+            }
+        }
+        boolean supportsTrial = link instanceof BatchLink<?> batches && batches.supportsTrial();
+        if (hasSuspects && isStalled(now)) {
+            resolveStall(now, supportsTrial);
+        }
+        long maxBackoff = site.reconnectInterval().toNanos();
+        boolean hasAny = false;
+        for (Suspects entry : suspects) {
+            entry.decide(now, maxBackoff, supportsTrial);
+            hasAny |= !entry.isEmpty();
+        }
+        hasSuspects = hasAny;
+        if (hasAny) {
+            loads.forEach(Load::acknowledgeSettled);
+        }
+    }
+
+    /** Whether suspects block the window, so that the messages behind it cannot provide evidence. */
+    private boolean isStalled(long now) {
+        if (open() != lastOpen) {
+            lastOpen = open();
+            stallNanos = now + PATIENCE_NANOS;
+        }
+        return now - stallNanos >= 0
+                && suspects.stream().allMatch(Suspects::isExhausted)
+                && isIdle()
+                && behindWindow() > 0;
+    }
+
+    private long behindWindow() {
+        return site.queue().messages()
+                - loads.stream().mapToLong(Load::openMessages).sum();
+    }
+
+    /** If other entries work, the suspects make room for them. Otherwise the newest message of the queue is tried, as a sample. */
+    private void resolveStall(long now, boolean supportsTrial) {
+        stallNanos = now + Math.max(PATIENCE_NANOS, site.reconnectInterval().toNanos());
+        boolean hasEvidence = false;
+        for (Suspects entry : suspects) {
+            if (!entry.isEmpty() && suspects.stream().anyMatch(other -> other.hasAcceptedSince(entry.sinceNanos()))) {
+                entry.release(Long.MAX_VALUE);
+                hasEvidence = true;
+            }
+        }
+        if (!hasEvidence) {
+            site.newest().ifPresent(newest -> sample(newest, supportsTrial));
+        }
+    }
+
+    private void sample(Message newest, boolean isTrial) {
+        Load load = new Load(this, null);
+        router.route(load, 0, position + behindWindow(), newest);
+        for (Parcel parcel : load.parcels()) {
+            if (parcel.failure == null && !sentAhead.contains(parcel.id())) {
+                parcel.isAlone = true;
+                parcel.isTrial = isTrial;
+                unsent.add(parcel);
+            }
+        }
+    }
+
+    // ---- outcomes, on any thread
+
+    void delivered(Parcel parcel) {
+        if (parcel.isTrial) {
+            parcel.rejection = null;
+            suspects.get(parcel.route()).accepted(parcel);
+            hold(parcel);
+            return;
+        }
+        if (!parcel.load.isQueued()) {
+            rememberSentAhead(parcel);
+        }
+        suspects.get(parcel.route()).accepted(parcel);
+        settle(parcel, Meters.Count.SENT);
+    }
+
+    private void rememberSentAhead(Parcel sample) {
+        synchronized (sentAhead) {
+            sentAhead.add(sample.id());
+            if (sentAhead.size() > MAX_SENT_AHEAD) {
+                sentAhead.remove(sentAhead.iterator().next());
+            }
+        }
+        hasSentAhead = true;
+    }
+
+    void rejected(Parcel parcel, String reason) {
+        parcel.rejection = reason;
+        if (parcel.isLastAttempt) {
+            deadLetter(parcel, Stage.IN_FLIGHT, reason);
+        } else {
+            hold(parcel);
+        }
+    }
+
+    private void hold(Parcel parcel) {
+        if (parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.HELD)) {
+            undecided.add(parcel);
+            site.wake();
+        }
+    }
+
+    private void deadLetter(Parcel parcel, Stage from, String reason) {
+        if (!parcel.load.isQueued()) {
+            settle(parcel, Meters.Count.REFUSED);
+        } else if (parcel.load.move(parcel, from, Stage.STORING)) {
+            site.inlet()
+                    .deadLetter(Rejection.outgoing(parcel.published, parcel.route(), reason))
+                    .handle((stored, failure) ->
+                            failure == null ? settle(parcel, Meters.Count.REFUSED) : unstored.add(parcel));
+        }
+    }
+
+    /** A sample is counted only if it was delivered: otherwise its turn comes later. */
+    boolean settle(Parcel parcel, Meters.Count as) {
+        boolean isFirst = parcel.load.settle(parcel);
+        if (isFirst && (parcel.load.isQueued() || as == Meters.Count.SENT)) {
+            site.meters().add(as, 1);
+        }
+        if (!hasAnswer) {
+            hasAnswer = true;
+        }
+        if (hasSuspects) {
+            site.wake();
+        }
+        return isFirst;
     }
 }

@@ -8,7 +8,27 @@ import org.rmqtt.expression.Variables;
 
 /** One message on its way out by one route. What has become of it may be told on any thread; the first word counts. */
 public final class Parcel {
-    final Outlet.Load load;
+    enum Stage {
+        UNSENT,
+        IN_FLIGHT,
+        /** With the {@link Suspects} of its entry. */
+        HELD,
+        /** Being stored as a dead letter. */
+        STORING,
+        SETTLED
+    }
+
+    /** A message of the feed, with the fields of the same names. */
+    record Source(int place, long position, Message message, long queuedMillis) {}
+
+    final Load load;
+
+    /** Grows with each message of the feed, from 1. */
+    final long position;
+
+    /** When the message was published, or when it was retried as a dead letter. */
+    final long queuedMillis;
+
     /** The place of the message in its batch. */
     final int place;
 
@@ -22,17 +42,32 @@ public final class Parcel {
     private Map<String, Object> results = Map.of();
     private final int index;
     private final Route route;
-    /** Guarded by the load. */
-    boolean isAnswered;
+
+    /** Changed under the lock of the load. */
+    volatile Stage stage = Stage.UNSENT;
+
+    /** Why the server has rejected it last; null if it has not. */
+    volatile String rejection;
+
+    /** Whether a rejection makes it a dead letter. This and the next two are set before it is handed to the link. */
+    boolean isLastAttempt;
+
+    /** Whether it must be the only message of its batch. */
+    boolean isAlone;
+
+    /** Whether it is only tried, and not written. */
+    boolean isTrial;
 
     boolean wasSent;
     private volatile Object note;
 
-    Parcel(Outlet.Load load, int place, Message message, int index, Route route) {
+    Parcel(Load load, Source source, int index, Route route) {
         this.load = load;
-        this.place = place;
-        this.message = message;
-        this.published = message;
+        this.place = source.place;
+        this.position = source.position;
+        this.queuedMillis = source.queuedMillis;
+        this.message = source.message;
+        this.published = source.message;
         this.index = index;
         this.route = route;
     }
@@ -142,16 +177,19 @@ public final class Parcel {
 
     /** The other side has it. */
     public void delivered() {
-        load.settle(this, Meters.Count.SENT);
+        load.outlet().delivered(this);
     }
 
     /** It has been at the other side already. */
     public void looped() {
-        load.settle(this, Meters.Count.LOOPED);
+        load.outlet().settle(this, Meters.Count.LOOPED);
     }
 
-    /** The other side is never going to take it. */
+    /**
+     * The server has rejected it, and the connection is still usable. It is sent again later. It becomes a dead letter only if the server goes on
+     * rejecting it while it accepts other messages.
+     */
     public void refused(String why) {
-        load.refuse(this, why);
+        load.outlet().rejected(this, why);
     }
 }

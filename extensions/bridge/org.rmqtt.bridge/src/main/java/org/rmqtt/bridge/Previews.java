@@ -27,7 +27,7 @@ final class Previews {
                 Topics.matches(route.filter(), message.topic())
                         ? route.mapping().hasItems() ? NO_ITEMS : FILTERED
                         : new Preview(false, "the topic does not match " + route.filter())));
-        for (Parcel parcel : new Outlet(site, routes, Duration.ZERO).preview(message)) {
+        for (Parcel parcel : new Outlet(site, routes, Duration.ZERO, System::nanoTime).preview(message)) {
             previews.set(
                     parcel.route(),
                     parcel.failure == null

@@ -35,11 +35,16 @@ public final class Site {
     private volatile String node;
     private volatile Feed feed;
 
+    /** Null in a test, and if dead letters are not stored. */
+    private volatile Feed deadLetters;
+
+    private volatile Duration reconnectInterval;
+
     Site(BundleContext context, BrokerRuntime runtime, String plugin, Table settings, Meters meters, Runnable wake) {
         this.context = context;
         this.runtime = runtime;
         this.plugin = plugin;
-        this.settings = settings;
+        change(settings);
         this.meters = meters;
         this.wake = wake;
         this.timeout = settings.duration("timeout");
@@ -67,6 +72,15 @@ public final class Site {
 
     void change(Table newSettings) {
         settings = newSettings;
+        reconnectInterval = newSettings.duration("reconnect_interval");
+    }
+
+    Duration reconnectInterval() {
+        return reconnectInterval;
+    }
+
+    boolean forwardsBridged() {
+        return settings.flag("forward_bridged");
     }
 
     /** How long the other side may take to answer. */
@@ -141,6 +155,23 @@ public final class Site {
 
     void setFeed(Feed newFeed) {
         feed = newFeed;
+    }
+
+    /** Null if each node consumes, and no message goes out. */
+    Feed feed() {
+        return feed;
+    }
+
+    void setDeadLetters(Feed store) {
+        deadLetters = store;
+    }
+
+    Feed deadLetters() {
+        return deadLetters;
+    }
+
+    Optional<Message> newest() {
+        return feed == null ? Optional.empty() : feed.newest();
     }
 
     /** The outgoing queue. */

@@ -87,7 +87,6 @@ public final class HttpKeys {
             List<Finding> findings = new ArrayList<>();
             for (Table bridge : CommonKeys.enabled(settings)) {
                 bridge.require("database", "bucket").ifPresent(findings::add);
-                // InfluxDB would respond with 400, which makes dead letters of all messages
                 if (bridge.has("bucket")) {
                     bridge.require("org").ifPresent(findings::add);
                 }

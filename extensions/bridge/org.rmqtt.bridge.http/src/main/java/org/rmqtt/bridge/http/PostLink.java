@@ -11,7 +11,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
@@ -19,20 +18,27 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import java.util.stream.Collector;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.http.HttpCalls;
-import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.BatchLink;
 import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 
-/** Posts one batch at a time, in order. A batch whose content is rejected is halved until the messages at fault are found. */
-final class PostLink implements Link {
+/** Posts one batch at a time, in order. */
+final class PostLink extends BatchLink<String> {
     private static final int MAX_BATCH_CHARS = 1 << 20;
     private static final int MAX_RESPONSE_BYTES = 4096;
-    private static final Set<Integer> REJECTED_CONTENT = Set.of(400, 413, 422);
+
+    /** These concern the credentials, the server's load or a proxy, and say nothing about a message. */
+    private static final Set<Integer> TRANSIENT = Set.of(401, 407, 408, 425, 429, 502, 503, 504);
+
+    /** How some versions of InfluxDB 2 and 3 reject an empty batch, after they have checked the token and the bucket. */
+    private static final Pattern NO_POINTS = Pattern.compile("requires points|write was empty");
 
     /**
      * What to post.
@@ -49,19 +55,17 @@ final class PostLink implements Link {
             Collector<CharSequence, ?, String> body,
             boolean isInflux) {}
 
-    private record Item(Parcel parcel, String text) {}
-
     private final Site site;
     private final Format format;
     private final URI url;
-    private final List<Item> batch = new ArrayList<>();
     private HttpClient client;
     private ScheduledThreadPoolExecutor timer;
-    private int batchChars;
     private long notBeforeNanos = System.nanoTime();
     private String lastError;
+    private boolean isContentRejected;
 
     PostLink(Site site, Format format) {
+        super(site, format.batchSize, MAX_BATCH_CHARS);
         this.site = site;
         this.format = format;
         url = HttpCalls.url(format.url);
@@ -81,7 +85,7 @@ final class PostLink implements Link {
                     .build();
         }
         if (format.isInflux) {
-            post("");
+            postNothing(false);
             return;
         }
         try (Socket socket = new Socket()) {
@@ -92,50 +96,47 @@ final class PostLink implements Link {
     }
 
     @Override
-    public boolean send(Parcel parcel) throws IOException, InterruptedException {
-        Item item = new Item(parcel, format.item.apply(parcel));
-        batch.add(item);
-        batchChars += item.text.length();
-        if (batch.size() >= format.batchSize || batchChars >= MAX_BATCH_CHARS) {
-            flush();
+    public void test() throws IOException, InterruptedException {
+        postNothing(true);
+    }
+
+    /** Posts an empty batch. A server may reject that and still accept messages, so only a test fails then. */
+    private void postNothing(boolean isTest) throws IOException, InterruptedException {
+        try {
+            write(List.of());
+        } catch (RejectedException e) {
+            if (isTest ? !(format.isInflux && NO_POINTS.matcher(lastError).find()) : !isContentRejected) {
+                throw new IOException(format.isInflux ? lastError : lastError + " for an empty batch");
+            }
         }
-        return true;
     }
 
     @Override
-    public void flush() throws IOException, InterruptedException {
-        if (!batch.isEmpty()) {
-            write(batch);
-        }
-        batch.clear();
-        batchChars = 0;
+    protected String prepare(Parcel parcel) {
+        return format.item.apply(parcel);
     }
 
-    private void write(List<Item> items) throws IOException, InterruptedException {
-        if (post(items.stream().map(Item::text).collect(format.body))) {
-            items.forEach(item -> item.parcel.delivered());
-        } else if (items.size() == 1) {
-            items.get(0).parcel.refused(lastError);
-        } else {
-            write(items.subList(0, items.size() / 2));
-            write(items.subList(items.size() / 2, items.size()));
-        }
+    @Override
+    protected long weigh(String item) {
+        return item.length();
     }
 
-    /** Returns false if the content is rejected, and throws if the request is to be retried. */
-    private boolean post(String body) throws IOException, InterruptedException {
+    @Override
+    protected void write(List<String> batch) throws IOException, InterruptedException {
+        String body = batch.stream().collect(format.body);
         CompletableFuture<HttpResponse<byte[]>> call =
                 HttpCalls.send(client, request(body), site.timeout(), MAX_RESPONSE_BYTES, timer);
         HttpResponse<byte[]> response;
         try {
             response = call.get();
         } catch (ExecutionException e) {
+            checkForTls();
             throw new IOException(Words.of(e));
         } finally {
             call.cancel(true);
         }
         if (response.statusCode() / 100 == 2) {
-            return true;
+            return;
         }
         Duration pause =
                 RetryAfter.of(response.headers().firstValue("Retry-After").orElse(""), Instant.now());
@@ -144,10 +145,22 @@ final class PostLink implements Link {
         lastError = "server error: " + response.statusCode()
                 + (pause.isZero() ? "" : ", Retry-After " + pause.toSeconds() + " s")
                 + (format.isInflux ? " " + new String(response.body(), UTF_8).strip() : "");
-        if (!REJECTED_CONTENT.contains(response.statusCode()) || !pause.isZero()) {
+        int status = response.statusCode();
+        if (status < 400 || TRANSIENT.contains(status) || !pause.isZero()) {
             throw new IOException(lastError);
         }
-        return false;
+        isContentRejected = status == 400 || status == 422;
+        if (status == 400) {
+            // the response of Go's and nginx's servers to a plaintext request
+            checkForTls();
+        }
+        throw new RejectedException(lastError, status >= 500);
+    }
+
+    private void checkForTls() throws IOException {
+        if (url.getScheme().equalsIgnoreCase("http")) {
+            site.checkForTls(80, "use https://");
+        }
     }
 
     private HttpRequest request(String body) {
@@ -168,9 +181,7 @@ final class PostLink implements Link {
     }
 
     @Override
-    public void close() {
+    protected void disconnect() {
         timer.shutdownNow();
-        batch.clear();
-        batchChars = 0;
     }
 }

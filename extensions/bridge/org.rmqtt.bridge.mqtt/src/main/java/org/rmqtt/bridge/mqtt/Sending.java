@@ -20,6 +20,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -164,7 +165,9 @@ final class Sending {
         if (qos == QoS.EXACTLY_ONCE && mayHaveLeftovers && leftovers == 0) {
             releaseLeftovers();
         }
-        boolean goesAlone = flight != null && flight.tries >= TRIES_IN_COMPANY;
+        // one more disconnect confirms an earlier rejection
+        boolean wasRejected = flight == null && parcel.note() instanceof Flight earlier && earlier.strikes >= STRIKES;
+        boolean goesAlone = wasRejected || flight != null && flight.tries >= TRIES_IN_COMPANY;
         if (!hasRoom(qos, goesAlone)) {
             isWaitedFor = true;
             return false;
@@ -182,6 +185,10 @@ final class Sending {
         }
         if (flight == null && qos != QoS.AT_MOST_ONCE) {
             flight = new Flight(parcel, freeId(qos));
+            if (wasRejected) {
+                flight.tries = TRIES_IN_COMPANY;
+                flight.strikes = STRIKES - 1;
+            }
         }
         try {
             write(
@@ -256,7 +263,7 @@ final class Sending {
             if (rules.get(parcel.route()).qos().apply(parcel.message().qos()) == QoS.EXACTLY_ONCE) {
                 qos2.doubt();
             }
-            throw new IllegalArgumentException("the server rejected it or disconnected " + STRIKES
+            throw new RejectedException("the server rejected it or disconnected " + STRIKES
                     + " times when it was the only message in flight");
         }
         out = out == null ? channel.alloc().buffer() : out;

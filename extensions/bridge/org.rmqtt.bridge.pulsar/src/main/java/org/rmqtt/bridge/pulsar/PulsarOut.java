@@ -23,6 +23,7 @@ import org.rmqtt.api.config.Table;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.Placeholders;
@@ -103,7 +104,7 @@ final class PulsarOut extends PulsarLink {
             // a topic that the file names is waited for; one that a publisher has made up must not stop the others
             throw PulsarError.ofCreation(e) == PulsarError.TOPIC
                             && !entry.topic.names().isEmpty()
-                    ? new IllegalArgumentException(e)
+                    ? new RejectedException(Words.of(e))
                     : e;
         }
         producers.put(target, producer);

@@ -1,8 +1,6 @@
 package org.rmqtt.bridge.sql;
 
 import java.sql.Connection;
-import java.sql.Driver;
-import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -11,8 +9,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
-import java.util.Map;
-import java.util.Properties;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -28,8 +25,14 @@ enum Dialect {
     private static final DateTimeFormatter DATETIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
 
-    /** The SQLSTATEs of truncation, cardinality, data, constraint, view check, limit and trigger errors. */
-    private static final Pattern BAD_ROW = Pattern.compile("(01|21|22|23|44|45|54)...|P0001");
+    /** The SQLSTATEs of a lost connection, a read-only server, a deadlock, a lack of resources, a lock timeout and a cancellation. */
+    private static final Pattern TRANSIENT_STATES = Pattern.compile("(08|25|28|40|53|57|58|70)...|55P03");
+
+    /** MariaDB's and MySQL's codes for a lock timeout and a read-only server, which have no SQLSTATE of their own. */
+    private static final Set<Integer> TRANSIENT_CODES = Set.of(1205, 1290, 1836);
+
+    /** MySQL closes an idle connection after the timeout and this time; the bridge pings more often. */
+    private static final int IDLE_MARGIN_SECONDS = 10;
 
     final String timeType;
     final String textType;
@@ -49,63 +52,57 @@ enum Dialect {
         return bridge.text("url").startsWith("jdbc:postgresql:") ? POSTGRESQL : MARIADB;
     }
 
-    /** Whether a row has caused an error, so that a retry would fail again. */
-    static boolean isBadRow(SQLException error) {
-        return BAD_ROW.matcher(String.valueOf(error.getSQLState())).matches();
+    /** Whether an error says nothing about the rows. Any other may be their fault or the table's, which the engine finds out. */
+    static boolean isTransient(SQLException error) {
+        return error.getSQLState() == null
+                || TRANSIENT_STATES.matcher(error.getSQLState()).matches()
+                || TRANSIENT_CODES.contains(error.getErrorCode());
     }
 
-    Connection connect(Table bridge, long timeoutSeconds) throws SQLException {
-        Properties properties = new Properties();
-        if (bridge.has("username")) {
-            properties.setProperty("user", bridge.text("username"));
-            properties.setProperty("password", bridge.text("password"));
-        }
-        String timeout = Long.toString(this == POSTGRESQL ? timeoutSeconds : 1000 * timeoutSeconds);
-        properties.putAll(Map.of("connectTimeout", timeout, "socketTimeout", timeout));
-        properties.putAll(
-                this == POSTGRESQL
-                        ? Map.of(
-                                "stringtype",
-                                "unspecified",
-                                "reWriteBatchedInserts",
-                                "true",
-                                "ApplicationName",
-                                "rmqtt",
-                                "logServerErrorDetail",
-                                "false")
-                        : Map.of("allowLocalInfile", "false"));
-        return driver().connect(bridge.text("url"), properties);
-    }
-
-    private Driver driver() throws SQLException {
-        // MariaDB's driver would print each rejected row's error to the console
-        System.getProperties().putIfAbsent("mariadb.logging.disable", "true");
-        Driver postgresql = new org.postgresql.Driver();
-        Driver mariadb = new org.mariadb.jdbc.Driver();
-        // a driver registers itself, which would pin this bundle's class loader after an update
-        for (Driver registered : DriverManager.drivers().toList()) {
-            if (registered.getClass().getClassLoader() == Dialect.class.getClassLoader()) {
-                DriverManager.deregisterDriver(registered);
-            }
-        }
-        return this == POSTGRESQL ? postgresql : mariadb;
-    }
-
-    /** Sets the session up, so that a node that freezes in a transaction loses its locks. Returns the most bytes that a row may have. */
+    /**
+     * Sets the session up, so that a node that freezes in a transaction loses its locks. Returns the most bytes that a row may have.
+     * PostgreSQL's session may be shared through a pooler, so {@link #beginTransaction} sets each transaction up instead.
+     */
     long prepare(Connection connection, long timeoutSeconds) throws SQLException {
+        if (this == POSTGRESQL) {
+            return Integer.MAX_VALUE / 4;
+        }
         connection.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
         try (Statement statement = connection.createStatement()) {
-            if (this == POSTGRESQL) {
-                statement.execute("SET TIME ZONE 'UTC'; SET idle_in_transaction_session_timeout = '" + timeoutSeconds
-                        + "s'; SET lock_timeout = '" + timeoutSeconds + "s'");
-                return Integer.MAX_VALUE / 4;
+            boolean hasIdleTimeout;
+            try (ResultSet variable = statement.executeQuery("SHOW VARIABLES LIKE 'idle_transaction_timeout'")) {
+                hasIdleTimeout = variable.next();
             }
-            statement.execute("SET time_zone = '+00:00', idle_transaction_timeout = " + timeoutSeconds
-                    + ", lock_wait_timeout = " + timeoutSeconds);
+            statement.execute("SET time_zone = '+00:00', lock_wait_timeout = " + timeoutSeconds
+                    + (hasIdleTimeout
+                            ? ", idle_transaction_timeout = " + timeoutSeconds
+                            : ", wait_timeout = " + (timeoutSeconds + IDLE_MARGIN_SECONDS)));
             try (ResultSet limit = statement.executeQuery("SELECT @@max_allowed_packet")) {
                 limit.next();
                 return limit.getLong(1);
             }
+        }
+    }
+
+    void beginTransaction(Connection connection, long timeoutSeconds) throws SQLException {
+        if (this == POSTGRESQL) {
+            execute(
+                    connection,
+                    "SET TRANSACTION ISOLATION LEVEL READ COMMITTED; SET LOCAL TIME ZONE 'UTC'; SET LOCAL idle_in_transaction_session_timeout = '"
+                            + timeoutSeconds + "s'; SET LOCAL lock_timeout = '" + timeoutSeconds + "s'");
+        }
+    }
+
+    /** Raises the errors that a commit would. */
+    void checkDeferredConstraints(Connection connection) throws SQLException {
+        if (this == POSTGRESQL) {
+            execute(connection, "SET CONSTRAINTS ALL IMMEDIATE");
+        }
+    }
+
+    private static void execute(Connection connection, String sql) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.execute(sql);
         }
     }
 
@@ -123,8 +120,8 @@ enum Dialect {
             try {
                 statement.execute("SELECT 1 FROM " + table + " LIMIT 0");
             } catch (SQLException e) {
-                if ("42P01".equals(e.getSQLState()) || "42S02".equals(e.getSQLState())) {
-                    statement.execute("CREATE TABLE IF NOT EXISTS " + table + " (" + definition + ")" + tableOptions);
+                if (isMissingTable(e)) {
+                    statement.execute(createTable(table, definition));
                     return true;
                 }
                 // the user may have only the INSERT privilege; any other error recurs at the first insert
@@ -133,9 +130,51 @@ enum Dialect {
         }
     }
 
+    private static boolean isMissingTable(SQLException error) {
+        return "42P01".equals(error.getSQLState()) || "42S02".equals(error.getSQLState());
+    }
+
+    private String createTable(String table, String definition) {
+        return "CREATE TABLE IF NOT EXISTS " + table + " (" + definition + ")" + tableOptions;
+    }
+
+    /**
+     * Runs statements that affect no row, which checks the table, its columns, the privileges, and that the server is writable. Changes nothing.
+     *
+     * @param definition that of a table which the bridge would create if it is missing; otherwise empty
+     */
+    void check(Connection connection, String table, String definition, List<String> statements) throws SQLException {
+        try {
+            for (String sql : statements) {
+                execute(connection, sql);
+            }
+        } catch (SQLException e) {
+            if (definition.isEmpty() || !isMissingTable(e)) {
+                throw e;
+            }
+            connection.rollback();
+            // only PostgreSQL can roll CREATE TABLE back; PREPARE checks the privilege
+            String create = createTable(table, definition);
+            execute(connection, this == POSTGRESQL ? create : "PREPARE rmqtt_check FROM '" + create + "'");
+        }
+        connection.rollback();
+    }
+
     String insert(String table, List<String> columns, List<String> key) {
-        String insert = "INSERT INTO " + table + " (" + join(columns, name -> name) + ") VALUES ("
-                + join(columns, name -> "?") + ")";
+        return insert(table, columns, key, "VALUES (" + join(columns, name -> "?") + ")");
+    }
+
+    /** The same statement without a row. */
+    String insertNothing(String table, List<String> columns, List<String> key) {
+        return insert(
+                table,
+                columns,
+                key,
+                "SELECT " + join(columns, name -> "NULL") + (this == POSTGRESQL ? "" : " FROM DUAL") + " WHERE false");
+    }
+
+    private String insert(String table, List<String> columns, List<String> key, String rows) {
+        String insert = "INSERT INTO " + table + " (" + join(columns, name -> name) + ") " + rows;
         if (key.isEmpty()) {
             return insert;
         }

@@ -15,6 +15,7 @@ import java.util.concurrent.TimeUnit;
  * its messages, and with {@code written}, the number of messages so far. The row with {@code written} 0 is the queue's lock.
  */
 final class PositionLog {
+    private static final List<String> COLUMNS = List.of("queue", "written", "ids");
     private static final int PRUNE_INTERVAL = RecentIds.WINDOW / 16;
 
     /** Time for a node to learn that it no longer has the queue. */
@@ -37,12 +38,25 @@ final class PositionLog {
         this.ids = ids;
     }
 
+    private static String definition(Dialect dialect) {
+        return "queue varchar(200) NOT NULL, written bigint NOT NULL, ids " + dialect.bytesType
+                + ", PRIMARY KEY (queue, written)";
+    }
+
     static void createTable(Connection connection, Dialect dialect, String table) throws SQLException {
-        dialect.create(
+        dialect.create(connection, table, definition(dialect));
+    }
+
+    /** Fails if the table could not be used. */
+    static void check(Connection connection, Dialect dialect, String table) throws SQLException {
+        dialect.check(
                 connection,
                 table,
-                "queue varchar(200) NOT NULL, written bigint NOT NULL, ids " + dialect.bytesType
-                        + ", PRIMARY KEY (queue, written)");
+                definition(dialect),
+                List.of(
+                        dialect.insertNothing(table, COLUMNS, List.of()),
+                        "SELECT 1 FROM " + table + " WHERE false FOR UPDATE",
+                        "DELETE FROM " + table + " WHERE false"));
     }
 
     /** Locks the queue until the transaction ends, and reads what other nodes or earlier connections have committed. */
@@ -92,6 +106,8 @@ final class PositionLog {
                     "DELETE FROM " + table + " WHERE queue = ? AND written BETWEEN 1 AND ?",
                     after - RecentIds.WINDOW)) {
                 prune.executeUpdate();
+            } catch (SQLException e) {
+                throw unwritable(e);
             }
         }
         connection.commit();
@@ -100,14 +116,17 @@ final class PositionLog {
     }
 
     private void insert(Connection connection, long position, byte[] batch) throws SQLException {
-        try (PreparedStatement insert =
-                prepare(connection, dialect.insert(table, List.of("queue", "written", "ids"), List.of()), position)) {
+        try (PreparedStatement insert = prepare(connection, dialect.insert(table, COLUMNS, List.of()), position)) {
             insert.setBytes(3, batch);
             insert.executeUpdate();
         } catch (SQLException e) {
-            // without its SQLSTATE, which would blame a message
-            throw new SQLException("cannot write " + table + ": " + e.getMessage());
+            throw unwritable(e);
         }
+    }
+
+    /** Without its SQLSTATE, so that no message is suspected. */
+    private SQLException unwritable(SQLException error) {
+        return new SQLException("cannot write " + table + ": " + error.getMessage());
     }
 
     private PreparedStatement prepare(Connection connection, String sql, long position) throws SQLException {

@@ -26,7 +26,7 @@ public final class SqlKeys {
     /** {@code rmqtt-bridge-egress-sql}. */
     @MoreKeys(
             include = {All.class, Queue.class, Selection.class, RowKeys.class},
-            manual = "databases.md#PostgreSQL and MariaDB",
+            manual = "databases.md#PostgreSQL, MariaDB and MySQL",
             checks = SqlCheck.class,
             prefix = BRIDGE,
             keys = {
@@ -35,9 +35,9 @@ public final class SqlKeys {
                         required = true,
                         takes =
                                 @Takes(
-                                        pattern = "jdbc:(postgresql|mariadb)://[^@/?;]+/[^?;]+(\\?.*)?",
+                                        pattern = "jdbc:(postgresql|mariadb|mysql)://[^@/?;]+/[^?;]+(\\?.*)?",
                                         expected =
-                                                "jdbc:postgresql://host:port/database or jdbc:mariadb://host:port/database")),
+                                                "jdbc:postgresql://host:port/database, or the same with mariadb or mysql")),
                 @MoreKeys.Key(name = "username"),
                 @MoreKeys.Key(name = "password"),
                 @MoreKeys.Key(

@@ -7,7 +7,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -20,20 +19,22 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
-import org.rmqtt.bridge.Link;
+import org.rmqtt.bridge.BatchLink;
 import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.expression.Values;
 
-/** Writes batches of rows, each in one transaction with its position. A batch with a bad row is halved until that row is found. */
-final class SqlLink implements Link {
+/** Writes batches of messages, each in one transaction with its position. */
+final class SqlLink extends BatchLink<SqlLink.Item> {
     private static final int MAX_BATCH_ROWS = 4096;
     private static final int MAX_BATCH_BYTES = 4 << 20;
     private static final int VALUE_OVERHEAD = 128;
     private static final long PING_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    private record Row(Parcel parcel, List<TargetTable.Row> values) {}
+    /** The rows of one message. */
+    record Item(long id, TargetTable table, List<TargetTable.Row> rows, long bytes) {}
 
     private final Site site;
     private final Dialect dialect;
@@ -42,14 +43,13 @@ final class SqlLink implements Link {
     private final int timeoutSeconds;
     private final RecentIds inserted = new RecentIds();
     private final Map<String, PositionLog> positions = new HashMap<>();
-    private final List<Row> batch = new ArrayList<>();
     private Connection connection;
     private String ownId;
-    private long batchBytes;
     private long maxRowBytes;
     private long pingedNanos;
 
     SqlLink(Site site) {
+        super(site, MAX_BATCH_ROWS, MAX_BATCH_BYTES);
         this.site = site;
         dialect = Dialect.of(site.settings());
         tables = site.settings().tables("entries").stream()
@@ -62,11 +62,21 @@ final class SqlLink implements Link {
     @Override
     public void open() throws SQLException {
         try {
-            connection = dialect.connect(site.settings(), timeoutSeconds);
+            connection = Connections.open(site.settings(), timeoutSeconds);
         } catch (SQLException e) {
             throw new SQLException(KeyCatalog.withoutUrlSecrets(Words.of(e)));
         }
         pingedNanos = System.nanoTime();
+    }
+
+    @Override
+    public void test() throws SQLException {
+        dialect.prepare(connection, timeoutSeconds);
+        connection.setAutoCommit(false);
+        PositionLog.check(connection, dialect, positionTable);
+        for (TargetTable table : tables) {
+            table.check(connection);
+        }
     }
 
     @Override
@@ -79,6 +89,7 @@ final class SqlLink implements Link {
         connection.setAutoCommit(false);
         ownId = ownId(site.dataDir().resolve("sql-bridge-id"));
         // also in a cluster, where the node first drains the queue that it had before it joined
+        dialect.beginTransaction(connection, timeoutSeconds);
         position("").lock(connection);
         connection.commit();
     }
@@ -99,8 +110,9 @@ final class SqlLink implements Link {
     }
 
     @Override
-    public boolean send(Parcel parcel) throws SQLException, InterruptedException, ExecutionException {
-        List<TargetTable.Row> values = tables.get(parcel.route()).rows(parcel);
+    protected Item prepare(Parcel parcel) {
+        TargetTable table = tables.get(parcel.route());
+        List<TargetTable.Row> values = table.rows(parcel);
         long bytes = 0;
         for (TargetTable.Row row : values) {
             long rowBytes = 0;
@@ -113,12 +125,12 @@ final class SqlLink implements Link {
             }
             bytes += rowBytes;
         }
-        batch.add(new Row(parcel, values));
-        batchBytes += bytes;
-        if (batch.size() >= MAX_BATCH_ROWS || batchBytes >= MAX_BATCH_BYTES) {
-            flush();
-        }
-        return true;
+        return new Item(id(parcel), table, values, bytes);
+    }
+
+    @Override
+    protected long weigh(Item item) {
+        return item.bytes;
     }
 
     /** After encoding and escaping. MariaDB closes the connection at an oversized packet, which would be retried forever. */
@@ -132,42 +144,48 @@ final class SqlLink implements Link {
     }
 
     @Override
-    public void flush() throws SQLException, InterruptedException, ExecutionException {
-        if (!batch.isEmpty()) {
-            write(batch, position(site.sharedCluster()));
-        }
-        batch.clear();
-        batchBytes = 0;
+    protected void write(List<Item> batch) throws SQLException, InterruptedException, ExecutionException {
+        transaction(batch, true);
     }
 
-    private void write(List<Row> rows, PositionLog position) throws SQLException {
+    @Override
+    protected boolean supportsTrial() {
+        return true;
+    }
+
+    @Override
+    protected void trial(List<Item> batch) throws SQLException, InterruptedException, ExecutionException {
+        transaction(batch, false);
+    }
+
+    private void transaction(List<Item> batch, boolean commits)
+            throws SQLException, InterruptedException, ExecutionException {
+        PositionLog position = position(site.sharedCluster());
+        dialect.beginTransaction(connection, timeoutSeconds);
         position.lock(connection);
         try (InsertBatch inserts = new InsertBatch(connection, dialect)) {
             Set<Long> ids = new LinkedHashSet<>();
-            for (Row row : rows) {
-                long id = id(row.parcel);
-                if (!inserted.contains(id) && ids.add(id)) {
-                    for (TargetTable.Row values : row.values) {
-                        inserts.add(tables.get(row.parcel.route()), values);
+            for (Item item : batch) {
+                if (!inserted.contains(item.id) && ids.add(item.id)) {
+                    for (TargetTable.Row row : item.rows) {
+                        inserts.add(item.table, row);
                     }
                 }
             }
             inserts.execute();
-            position.commit(connection, ids);
+            if (commits) {
+                position.commit(connection, ids);
+            } else {
+                dialect.checkDeferredConstraints(connection);
+                connection.rollback();
+            }
         } catch (SQLException e) {
-            if (!Dialect.isBadRow(e)) {
+            if (Dialect.isTransient(e)) {
                 throw e;
             }
             connection.rollback();
-            if (rows.size() == 1) {
-                rows.get(0).parcel.refused(Words.of(e));
-            } else {
-                write(rows.subList(0, rows.size() / 2), position);
-                write(rows.subList(rows.size() / 2, rows.size()), position);
-            }
-            return;
+            throw new RejectedException(Words.of(e));
         }
-        rows.forEach(row -> row.parcel.delivered());
     }
 
     /** Unique for a message and an entry, on any node. The number of a will can recur after a restart, so its time is included. */
@@ -189,9 +207,7 @@ final class SqlLink implements Link {
     }
 
     @Override
-    public void close() throws SQLException {
-        batch.clear();
-        batchBytes = 0;
+    protected void disconnect() throws SQLException {
         if (connection != null) {
             connection.close();
         }

@@ -59,10 +59,22 @@ final class TargetTable {
         return insert;
     }
 
+    /** Empty unless this is the default table. */
+    private String definition() {
+        return resultKeys.isEmpty()
+                ? "time " + dialect.timeType + " NOT NULL, topic text NOT NULL, clientid text, payload "
+                        + dialect.textType + ", value double precision, bytes " + dialect.bytesType
+                : "";
+    }
+
+    /** Fails if no row could be inserted. */
+    void check(Connection connection) throws SQLException {
+        List<String> key = keyIndexes.stream().map(columns::get).toList();
+        dialect.check(connection, name, definition(), List.of(dialect.insertNothing(name, columns, key)));
+    }
+
     void createIfDefault(Connection connection) throws SQLException {
-        String definition = "time " + dialect.timeType + " NOT NULL, topic text NOT NULL, clientid text, payload "
-                + dialect.textType + ", value double precision, bytes " + dialect.bytesType;
-        if (resultKeys.isEmpty() && dialect.create(connection, name, definition)) {
+        if (resultKeys.isEmpty() && dialect.create(connection, name, definition())) {
             try (Statement statement = connection.createStatement()) {
                 statement.execute(
                         "CREATE INDEX " + (dialect == Dialect.MARIADB ? "by_time" : "") + " ON " + name + " (time)");

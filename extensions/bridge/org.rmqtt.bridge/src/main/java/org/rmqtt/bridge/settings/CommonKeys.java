@@ -58,7 +58,20 @@ public final class CommonKeys {
                 @Key(name = "timeout", absent = "15s", takes = @Takes(value = DURATION, from = "100ms", to = "1h")),
                 @Key(
                         name = "dead_letter_topic",
-                        takes = @Takes(check = TopicName.class, expected = "a topic without wildcards"))
+                        takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
+                @Key(
+                        name = "dead_letters.max_messages",
+                        type = int.class,
+                        absent = "1000000",
+                        takes = @Takes(from = "0", to = MANY)),
+                @Key(
+                        name = "dead_letters.max_size",
+                        absent = "1GB",
+                        takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @Key(
+                        name = "dead_letters.max_age",
+                        absent = "30d",
+                        takes = @Takes(value = DURATION, from = "1s", to = ALWAYS))
             })
     public interface All {}
 

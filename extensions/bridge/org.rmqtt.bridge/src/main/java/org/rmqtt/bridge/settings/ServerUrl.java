@@ -40,6 +40,10 @@ public record ServerUrl(String scheme, String host, int port, String path) {
 
     /** The first server of a bridge. */
     public static ServerUrl of(Table bridge) {
+        if (bridge.has("url")) {
+            return parse(bridge.text("url").replaceFirst("(?s)(//[^/?#]*).*", "$1"))
+                    .orElseThrow();
+        }
         return parse(bridge.text(bridge.has("server") ? "server" : "servers").split("[,;]")[0])
                 .orElseThrow();
     }
