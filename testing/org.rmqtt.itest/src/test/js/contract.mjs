@@ -35,7 +35,7 @@ function check(name, schema, value) {
 }
 
 async function call(path, method, { operationId: name, parameters, requestBody, responses }) {
-  const own = { ...values, ...(/bridge/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
+  const own = { ...values, ...(/bridge|dead_letters/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
   const query = new URLSearchParams(parameters.filter((each) => each.in === "query" && each.required).map((each) => [each.name, own[each.name]]));
   if (requestBody?.content["application/json"]) check(name, requestBody.content["application/json"].schema, bodies[name]);
   const headers = { Authorization: "Bearer open", "Content-Type": "application/json" };

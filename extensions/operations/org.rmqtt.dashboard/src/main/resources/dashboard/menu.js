@@ -6,6 +6,7 @@ import { client } from "/dashboard/pages/client.js";
 import { clients, stored } from "/dashboard/pages/clients.js";
 import { cluster } from "/dashboard/pages/cluster.js";
 import { configuration } from "/dashboard/pages/configuration.js";
+import { deadLetters } from "/dashboard/pages/dead-letters.js";
 import { downloads } from "/dashboard/pages/downloads.js";
 import { history } from "/dashboard/pages/history.js";
 import { listeners } from "/dashboard/pages/listeners.js";
@@ -42,4 +43,4 @@ export const menu = [
   },
 ];
 
-export const pages = Object.assign({ client: page("Client", client) }, ...menu);
+export const pages = Object.assign({ client: page("Client", client), letters: page("Dead letters", deadLetters, "operate") }, ...menu);

@@ -4,7 +4,7 @@ import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { button, risky, tell } from "/dashboard/forms.js";
 import { addBridge } from "/dashboard/pages/add-bridge.js";
-import { actions, badge, list, note } from "/dashboard/views.js";
+import { actions, badge, link, list, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const TONES = { connected: "good", down: "bad" };
@@ -16,6 +16,7 @@ function buttons(row) {
   return actions(
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
+    row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
   );
 }
@@ -37,6 +38,7 @@ function card(row) {
       "Messages/s": row.messages_per_second,
       Latency: duration(row.latency_millis),
       Refused: loss(row.refused),
+      "Dead letters": loss(row.dead_letters ?? 0),
       Dropped: loss(row.dropped),
       "Filtered out": row.filtered,
       "Loops prevented": row.looped,

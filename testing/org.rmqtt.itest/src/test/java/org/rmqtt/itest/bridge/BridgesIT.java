@@ -308,6 +308,25 @@ class BridgesIT {
                     .click(ok)
                     .click(card.formatted("Resume"));
             assertThat(there.nextText()).isEqualTo("d=wanted");
+
+            String entry = "local.topic_filter = 'd'; remote.payload = ";
+            near.set(OUT, bridge("<b>cloud", at(far)) + entry(entry + "'payload.value'"));
+            near.api.await("/bridges", answer -> !answer.text().contains("plant"));
+            near.await(OUT + "/%3Cb%3Ecloud", "state", "connected");
+            here.publish("d", "<i>first").publish("d", "second");
+            browser.click("//a[.='Dead letters']")
+                    .awaitText("<i>first")
+                    .awaitText("second")
+                    .awaitText("the payload is not JSON")
+                    .picture("dead-letters")
+                    .click("//tr[contains(., '<i>first')]//button[.='Delete']")
+                    .click("//dialog//button[.='Delete']");
+            near.await(OUT + "/%3Cb%3Ecloud", "dead_letters_dropped", 1);
+            near.set(OUT, bridge("<b>cloud", at(far)) + entry(entry + "'text'") + bridge("plant", nowhere));
+            near.await(OUT + "/plant", "name", "plant");
+            near.await(OUT + "/%3Cb%3Ecloud", "dead_letters", 1);
+            browser.click("//button[.='Retry all']");
+            assertThat(there.nextText()).isEqualTo("d=second");
         }
     }
 }

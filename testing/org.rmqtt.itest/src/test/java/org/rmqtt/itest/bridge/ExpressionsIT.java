@@ -84,6 +84,17 @@ class ExpressionsIT {
             });
             assertThat(there.nextText()).isEqualTo("out=20");
             assertThat(here.nextText()).isEqualTo("local=in2");
+
+            broker.await("ingress-mqtt/m", "dead_letters", 1);
+            broker.set(
+                    "ingress-mqtt",
+                    bridge("m", server)
+                            + entry("remote.topic = 'in'; local.topic = 'local'; local.payload = 'topic + text'")
+                            + bridge("changed", server));
+            broker.await("ingress-mqtt/changed", "state", "connected");
+            broker.await("ingress-mqtt/m", "dead_letters", 1);
+            broker.order("ingress-mqtt/m", "dead-letters/retry");
+            assertThat(here.nextText()).isEqualTo("local=inbad");
         }
     }
 

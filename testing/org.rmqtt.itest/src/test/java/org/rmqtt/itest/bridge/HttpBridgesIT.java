@@ -44,6 +44,7 @@ class HttpBridgesIT {
                         .publish("p/a, b=", "[3, \"t\", \"s\", NaN]");
                 broker.await(INFLUX + "/db", "sent", 3);
                 assertThat(probe.publish("p/a, b=", "[4, \"t\", \"s\", \"warm\"]")
+                                .publish("p/a, b=", good)
                                 .nextReason())
                         .contains("field type conflict");
                 assertThat(probe.publish("p/a, b=", "[5, \"t\\nx\", \"s\", 1]").nextReason())
@@ -69,7 +70,7 @@ class HttpBridgesIT {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-                int status = requests.incrementAndGet() == 1 ? 429 : body.contains("13") ? 422 : 204;
+                int status = requests.incrementAndGet() == 1 ? 429 : body.contains("13") ? 500 : 204;
                 if (status == 429) {
                     exchange.getResponseHeaders().set("Retry-After", "3600");
                 } else if (status == 204) {

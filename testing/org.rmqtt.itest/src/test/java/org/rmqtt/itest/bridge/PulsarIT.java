@@ -146,7 +146,7 @@ org.apache.pulsar.PulsarStandaloneStarter -c pulsar.conf --no-functions-worker -
                         + entry(
                                 "remote.topic_regex = 'to-a'; remote.topic_refresh_interval = '1s'; remote.options.initial_position = 'earliest'; local.topic = 'back/${remote.topic}'"));
         try (Probe probe = new Probe("anna", broker.port(), "back/#", "dead")) {
-            probe.publish("large", "x".repeat(6 << 20));
+            probe.publish("large", "x".repeat(6 << 20)).publish("large", "small");
             broker.await(egress + "/rich", "refused", 1);
             assertThat(Probe.users(probe.next())).containsEntry("topic", "large");
             probe.publishRich("a/b");

@@ -141,10 +141,10 @@ class ReductStoreIT extends Outages {
                 bridge("full") + entry("local.topic_filter = 'full'; remote.bucket = 'full'; remote.entry = 'e'"));
         try (Probe probe = new Probe("p", broker.port())) {
             probe.publish("full", "x".repeat(20_000));
-            broker.await(egress + "/full", "refused", 1);
             for (int i = 0; i < 10; i++) {
                 probe.publish("full", "x".repeat(3000));
             }
+            broker.await(egress + "/full", "refused", 1);
         }
         broker.await(egress + "/full", "state", "down");
         call("PUT", "full", "{\"quota_size\":1000000}");

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.itest.bridge.Bridged.bridge;
 import static org.rmqtt.itest.bridge.Bridged.entry;
 
+import com.google.gson.JsonArray;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -53,11 +54,14 @@ class SqlBridgeIT {
                             + entry(
                                     "local.topic_filter = 'latest/+'; remote.table = 'latest'; remote.key = 'device'; remote.columns = {device = 'levels[1]', value = 'payload', alarm = 'payload > 2'}"));
             broker.await(BRIDGE, "state", "connected");
+            assertThat(broker.order(BRIDGE, "test").get("ok").getAsBoolean()).isTrue();
             try (Probe probe = new Probe("device", broker.port(), "dead")) {
                 theDefaultTableAcceptsEverything(db, probe);
                 badRowsDoNotFailTheirBatch(db, broker, probe);
+                aBrokenTableIsWaitedFor(db, broker, probe);
             }
             crashesRepeatNothing(db, broker);
+            deadLettersOutlastCrashesAndCanBeRetried(db, broker);
             assertThat(broker.process.output()).doesNotContain("db-secret");
         }
     }
@@ -89,17 +93,19 @@ class SqlBridgeIT {
                         "{'skip': 1}",
                         "[".repeat(1 << 20),
                         "{'ts': '2023-11-14T23:13:20+01:00', 'value': NaN}",
-                        "{'ts': 1700000000, 'value': [[1]]}")
+                        "{'ts': 1700000000, 'value': [[1]]}",
+                        "{'ts': 1700000000, 'value': 22}")
                 .forEach(json -> probe.publish("plant/o'x", json.replace('\'', '"')));
         probe.publish("latest/a", "1")
                 .publish("latest/b", "2")
                 .publish("latest/a", "3")
-                .publish("latest/a", "100");
+                .publish("latest/a", "100")
+                .publish("latest/b", "2");
         broker.order(BRIDGE, "resume");
 
         db.await(
                 "SELECT at, device, value FROM readings ORDER BY id",
-                Stream.of("21", "21.5", "NULL")
+                Stream.of("21", "21.5", "NULL", "22")
                         .map("2023-11-14 22:13:20\to'x\t"::concat)
                         .collect(Collectors.joining("\n")));
         db.await("SELECT device, value FROM latest WHERE alarm = (value > 2) ORDER BY device", "a\t3\nb\t2");
@@ -116,6 +122,44 @@ class SqlBridgeIT {
                         "nesting depth",
                         "[[1]]",
                         "constraint");
+    }
+
+    /** A constraint that no row meets has the error code of a bad row. */
+    private static void aBrokenTableIsWaitedFor(SqlServer db, Bridged broker, Probe probe) throws Exception {
+        db.query("DELETE FROM readings; ALTER TABLE readings ADD CONSTRAINT closed CHECK (value < 0)");
+        List<String> values = Numbers.texts(0, 20);
+        values.forEach(value -> probe.publish("plant/1", "{\"ts\": 1700000000, \"value\": " + value + "}"));
+        broker.await(BRIDGE, "state", "down");
+        assertThat(broker.order(BRIDGE, "test").toString()).contains("accepted no message", "closed");
+
+        db.query("ALTER TABLE readings DROP CONSTRAINT closed");
+
+        db.await("SELECT value FROM readings ORDER BY id", String.join("\n", values));
+        assertThat(broker.await(BRIDGE, "state", "connected").get("refused").getAsInt())
+                .isEqualTo(5);
+    }
+
+    private static void deadLettersOutlastCrashesAndCanBeRetried(SqlServer db, Bridged broker) throws Exception {
+        String path = Bridged.path(BRIDGE) + "/dead-letters";
+        JsonArray letters = Bridged.await(
+                        broker.api,
+                        path,
+                        page -> page.object().getAsJsonArray("items").size() == 5)
+                .object()
+                .getAsJsonArray("items");
+        String first = letters.get(0).getAsJsonObject().get("letter").getAsString();
+        assertThat(broker.api.call("DELETE", path + "?letter=" + first, null).text())
+                .isEqualTo("{\"dropped\":1}");
+        assertThat(broker.api.call("DELETE", path + "?letter=" + first, null).status())
+                .isEqualTo(404);
+        assertThat(broker.api.call("DELETE", path + "?letter=", null).status()).isEqualTo(400);
+        broker.await(BRIDGE, "dead_letters", 4);
+        db.query("DROP TABLE latest; CREATE TABLE latest (device varchar(9) PRIMARY KEY, value int, alarm boolean)");
+
+        assertThat(broker.order(BRIDGE, "dead-letters/retry").get("retried").getAsInt())
+                .isEqualTo(4);
+
+        db.await("SELECT device, value FROM latest", "a\t100");
     }
 
     private void crashesRepeatNothing(SqlServer db, Bridged broker) throws Exception {

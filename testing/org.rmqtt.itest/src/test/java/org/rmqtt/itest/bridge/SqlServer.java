@@ -18,7 +18,7 @@ final class SqlServer implements AutoCloseable {
     private final String kind;
     private final Server server;
 
-    /** The kind is {@code postgresql} or {@code mariadb}. */
+    /** The kind is {@code postgresql}, {@code mariadb} or {@code mysql}. */
     SqlServer(String kind, Path directory) throws Exception {
         this.kind = kind;
         this.directory = directory;
@@ -36,6 +36,17 @@ final class SqlServer implements AutoCloseable {
                             List.of((bin + "/postgres -D db -h 127.0.0.1 --unix-socket-directories= --timezone=UTC -p "
                                             + port)
                                     .split(" ")))
+                    .start();
+        } else if (kind.equals("mysql")) {
+            String mysqld = Tools.server(kind).resolve("bin/mysqld") + " --no-defaults --mysqlx=0 --datadir="
+                    + directory + "/db --user=" + user;
+            Tools.run(directory, (mysqld + " --initialize-insecure").split(" "));
+            String init =
+                    "CREATE DATABASE IF NOT EXISTS test;\nCREATE USER IF NOT EXISTS rmqtt@'127.0.0.1' IDENTIFIED BY 'db-secret';\n"
+                            + "GRANT ALL ON test.* TO rmqtt@'127.0.0.1';\n";
+            String options = " --bind-address=127.0.0.1 --skip-name-resolve --socket=socket --port=" + port
+                    + " --init-file=" + Files.writeString(directory.resolve("init.sql"), init);
+            server = new Server(directory, "ready for connections", Map.of(), List.of((mysqld + options).split(" ")))
                     .start();
         } else {
             String options = " --no-defaults --datadir=" + directory
@@ -56,6 +67,10 @@ final class SqlServer implements AutoCloseable {
 
     boolean isPostgres() {
         return kind.equals("postgresql");
+    }
+
+    int port() {
+        return port;
     }
 
     String keys() {

@@ -28,7 +28,7 @@ final class SettingSteps {
         return value;
     }
 
-    private static JsonObject setOnAll(Stage stage, String plugin, Map<String, ?> keys) throws Exception {
+    static JsonObject setOnAll(Stage stage, String plugin, Map<String, ?> keys) throws Exception {
         Api.Answer answer = stage.anyNode().call("PUT", "/plugins/all/" + plugin + "/config", keys);
         assertThat(answer.text()).doesNotContain("\"error\"");
         return answer.object();

@@ -24,6 +24,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("toggle-user", 5, any -> true, false, SettingSteps::toggleUser),
             new Step("toggle-plugin", 3, any -> true, false, SettingSteps::togglePlugin),
             new Step("toggle-bridge", 4, any -> true, false, SettingSteps::toggleBridge),
+            new Step("retry-dead-letters", 1, any -> true, true, DeadLetterStep::run),
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
             new Step("update-bundle", 5, any -> true, false, PluginSteps::updateBundle),

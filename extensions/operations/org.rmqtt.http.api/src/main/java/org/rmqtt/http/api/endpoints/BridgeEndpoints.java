@@ -81,6 +81,7 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 "Opens a separate test connection for a bridge on each node",
                 List.of(),
                 this::test));
+        new DeadLetterEndpoints(queries, this::row).addTo(all);
     }
 
     private CompletionStage<List<JsonObject>> rows() {

@@ -41,6 +41,12 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
                 CompletableFuture.completedFuture(
                         new JsonPrimitive(bridge.view().pauseKey()));
             case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
+            case "bridge.letters" -> CompletableFuture.completedFuture(DeadLetterRows.of(node, bridge, with));
+            case "bridge.letters.retry" ->
+                CompletableFuture.completedFuture(new JsonPrimitive(
+                        bridge.retryDeadLetters(with.get("letter").getAsString())));
+            case "bridge.letters.purge" ->
+                bridge.purgeDeadLetters(with.get("letter").getAsString()).thenApply(JsonPrimitive::new);
             case "bridge.test" ->
                 bridge.test()
                         .handle((done, failure) -> new JsonPrimitive(failure == null ? "" : Failures.reason(failure)));

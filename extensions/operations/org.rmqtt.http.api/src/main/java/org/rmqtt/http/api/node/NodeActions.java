@@ -96,8 +96,15 @@ public final class NodeActions {
                 case "unsubscribe" -> unsubscribe(with);
                 case "user.set" -> access.setUser(with);
                 case "acl.check" -> access.explain(with);
-                case "bridges", "bridge.pause", "bridge.pause.key", "bridge.resume", "bridge.drop", "bridge.test" ->
-                    bridges.run(what, with);
+                case "bridges",
+                        "bridge.pause",
+                        "bridge.pause.key",
+                        "bridge.resume",
+                        "bridge.drop",
+                        "bridge.test",
+                        "bridge.letters",
+                        "bridge.letters.retry",
+                        "bridge.letters.purge" -> bridges.run(what, with);
                 case "nodes.give.up" -> giveUp(with);
                 case "drain" -> {
                     drain.run();

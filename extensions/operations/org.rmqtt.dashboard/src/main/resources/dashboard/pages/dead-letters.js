@@ -1,0 +1,30 @@
+// The dead letters of one bridge, with their reasons.
+import { call, get, may, withQuery } from "/dashboard/api.js";
+import { number, time } from "/dashboard/format.js";
+import { button, risky } from "/dashboard/forms.js";
+import { actions, clientLink, excerpt, keyed, link, note, PAGE, PAYLOAD_BYTES, table } from "/dashboard/views.js";
+import { fromServer, t } from "/dashboard/words.js";
+
+export async function deadLetters({ plugin, name }) {
+  const path = `/bridges/${encodeURIComponent(plugin)}/${encodeURIComponent(name)}/dead-letters`;
+  const { items, total } = await get(path, { limit: 2 * PAGE, max_payload: PAYLOAD_BYTES });
+  const retry = (verb, letter) => button(verb, () => call("PUT", withQuery(path + "/retry", { letter })));
+  const purge = (verb, count, letter) =>
+    may("administer") &&
+    risky(verb, t("Delete dead letters of {0}? {1} messages will never be delivered.", name, number(count)), () => call("DELETE", withQuery(path, { letter })));
+  const row = ({ letter, message, reason, rejected_at }) =>
+    keyed(letter, [
+      time(rejected_at),
+      message.topic,
+      excerpt(message),
+      clientLink(message.from),
+      fromServer(reason),
+      actions(retry("Retry", letter), purge("Delete", 1, letter)),
+    ]);
+  return [
+    actions(link(`${name} · ${plugin}`, "bridges"), total > 0 && [retry("Retry all"), purge("Delete all", total)]),
+    total > items.length && note("The oldest {0} of {1} are shown.", number(items.length), number(total)),
+    table(["Time", "Topic", "Payload", "From client", "Reason", ""], items.map(row)),
+  ];
+}
+deadLetters.seconds = 2;
