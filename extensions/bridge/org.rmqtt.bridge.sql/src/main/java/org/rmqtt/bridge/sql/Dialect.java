@@ -116,17 +116,28 @@ enum Dialect {
 
     /** Creates a table unless it exists; an existing one needs no CREATE privilege. Returns whether it was missing. */
     boolean create(Connection connection, String table, String definition) throws SQLException {
-        try (Statement statement = connection.createStatement()) {
-            try {
-                statement.execute("SELECT 1 FROM " + table + " LIMIT 0");
-            } catch (SQLException e) {
-                if (isMissingTable(e)) {
-                    statement.execute(createTable(table, definition));
-                    return true;
-                }
-                // the user may have only the INSERT privilege; any other error recurs at the first insert
+        if (!isMissing(connection, table)) {
+            return false;
+        }
+        try {
+            execute(connection, createTable(table, definition));
+            return true;
+        } catch (SQLException e) {
+            // PostgreSQL's IF NOT EXISTS fails if another bridge creates the table at the same moment
+            if (isMissing(connection, table)) {
+                throw e;
             }
             return false;
+        }
+    }
+
+    private static boolean isMissing(Connection connection, String table) {
+        try {
+            execute(connection, "SELECT 1 FROM " + table + " LIMIT 0");
+            return false;
+        } catch (SQLException e) {
+            // the user may have only the INSERT privilege; any other error recurs at the first insert
+            return isMissingTable(e);
         }
     }
 
