@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.rmqtt.itest.fixture.Peer;
 
-/** A wrong expression makes dead letters. They outlast the node that stores them, and are retried once the expression is corrected. */
+/** A wrong remote topic makes dead letters. They outlast the node that stores them, and are retried once the topic is corrected. */
 final class DeadLetterStep {
     private static final String PATH = "/bridges/" + Production.BRIDGE + "/plant/dead-letters";
     private static final int MESSAGES = 1500;
@@ -19,7 +19,7 @@ final class DeadLetterStep {
 
     static void run(Stage stage) throws Exception {
         int run = stage.freshNumber();
-        configure(stage, "strict" + run, "payload.value", "wrong" + run);
+        configure(stage, "strict" + run, "${level.9}", "wrong" + run);
         List<String> payloads = IntStream.range(0, MESSAGES)
                 .mapToObj(i -> "acme letter " + run + " " + i)
                 .toList();
@@ -30,7 +30,7 @@ final class DeadLetterStep {
         }
         JsonObject oldest =
                 awaitLetters(stage, MESSAGES).getAsJsonArray("items").get(0).getAsJsonObject();
-        assertThat(oldest.get("reason").getAsString()).contains("not JSON");
+        assertThat(oldest.get("reason").getAsString()).contains("invalid remote topic");
         until("the alarm", () -> stage.anyNode()
                 .call("GET", "/alarms", null)
                 .object()
@@ -43,7 +43,7 @@ final class DeadLetterStep {
                 NodeSteps.restart(stage, node);
             }
         }
-        configure(stage, "strict" + run, "text", "corrected" + run);
+        configure(stage, "strict" + run, "data/annex", "corrected" + run);
         awaitLetters(stage, MESSAGES);
         stage.anyNode().call("PUT", PATH + "/retry", null);
 
@@ -52,14 +52,13 @@ final class DeadLetterStep {
     }
 
     /** The marker is the filter of a further entry, whose subscription shows that the change is in force. */
-    private static void configure(Stage stage, String topic, String expression, String marker) throws Exception {
+    private static void configure(Stage stage, String topic, String remoteTopic, String marker) throws Exception {
         Map<String, String> keys = new HashMap<>();
         List<String> topics = List.of(topic, marker);
         for (int i = 0; i < topics.size(); i++) {
             String entry = "bridges.0.entries." + (i + 1) + ".";
             keys.put(entry + "local.topic_filter", "$tenant/acme/" + topics.get(i));
-            keys.put(entry + "remote.topic", "data/annex");
-            keys.put(entry + "remote.payload", expression);
+            keys.put(entry + "remote.topic", remoteTopic);
         }
         SettingSteps.setOnAll(stage, Production.BRIDGE, keys);
         for (Node node : stage.site().nodes) {
