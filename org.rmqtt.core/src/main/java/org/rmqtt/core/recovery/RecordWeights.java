@@ -27,7 +27,7 @@ final class RecordWeights {
                         record.getSubscription().getFilter().getText());
             case MESSAGE -> state += StateWeight.SHARED_PAYLOAD;
             case WILL, DELAYED -> pinned = (long) MESSAGE_ENTRY + record.getSerializedSize();
-            case RETAINED -> pinned = MESSAGE_ENTRY;
+            case RETAINED, TOMBSTONE -> pinned = MESSAGE_ENTRY;
             default -> {
                 // only its index entry stays in memory
             }

@@ -5,11 +5,14 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.retain.RetainedTombstones.Tombstone;
+import org.rmqtt.wire.KeptTombstoneProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,7 @@ public final class RetainedJournal {
 
     private final RetainedTree trie;
     private final RetainedPayloads payloads;
+    private final RetainedTombstones tombstones;
     private final RetainedReader reader;
 
     RetainedJournal(
@@ -31,17 +35,20 @@ public final class RetainedJournal {
             RetainedMessages retained,
             RetainedTree trie,
             RetainedPayloads payloads,
+            RetainedTombstones tombstones,
             RetainedReader reader) {
         this.env = env;
         this.retained = retained;
         this.trie = trie;
         this.payloads = payloads;
+        this.tombstones = tombstones;
         this.reader = reader;
     }
 
     /** The newest record of each topic in a journal, with as many messages as fit into the cache. Confined to one thread at a time. */
     public final class Recovery {
         private final Map<String, RetainedSlot> slots = new LinkedHashMap<>();
+        private final Map<String, Tombstone> deletions = new LinkedHashMap<>();
         private final List<Long> outdated = new ArrayList<>();
         private long cacheBytesLeft = payloads.cacheLimit() - payloads.residentBytes();
         private long lastRecord;
@@ -57,10 +64,21 @@ public final class RetainedJournal {
             if (cacheBytesLeft < 0) {
                 slot.evict();
             }
-            RetainedSlot older = slots.put(slot.topic(), slot);
-            if (older != null) {
-                outdated.add(older.record);
-            }
+            supersede(slot.topic());
+            slots.put(slot.topic(), slot);
+        }
+
+        /** The same for the record of a deletion. */
+        public void add(long record, KeptTombstoneProto proto) {
+            Tombstone tombstone = new Tombstone(proto.getTopic(), proto.getVersionTime(), proto.getVersionNode());
+            tombstone.record = record;
+            supersede(tombstone.topic);
+            deletions.put(tombstone.topic, tombstone);
+        }
+
+        private void supersede(String topic) {
+            Optional.ofNullable(slots.remove(topic)).ifPresent(older -> outdated.add(older.record));
+            Optional.ofNullable(deletions.remove(topic)).ifPresent(older -> outdated.add(older.record));
         }
     }
 
@@ -69,7 +87,7 @@ public final class RetainedJournal {
         return new Recovery();
     }
 
-    /** Attaches a journal that another process has written. A message in memory is newer than a recovered one. */
+    /** Attaches a journal that another process has written. A message or deletion in memory is newer than a recovered one. */
     public void restore(Journal journal, Recovery recovery) {
         long now = env.currentTimeMillis();
         synchronized (retained) {
@@ -85,9 +103,17 @@ public final class RetainedJournal {
             });
             payloads.attach(journal, recovery.lastRecord);
             trie.forEach(payloads::write);
+            tombstones.writeAll();
             recovery.outdated.forEach(journal::drop);
+            for (Tombstone tombstone : recovery.deletions.values()) {
+                if (takesRecovered(tombstone.topic)) {
+                    tombstones.add(tombstone);
+                } else {
+                    journal.drop(tombstone.record);
+                }
+            }
             for (RetainedSlot slot : recovery.slots.values()) {
-                if (payloads.isPersistent() && !slot.isExpired(now) && trie.slot(slot.topic()) == null) {
+                if (!slot.isExpired(now) && takesRecovered(slot.topic())) {
                     retained.recover(slot);
                 } else {
                     journal.drop(slot.record);
@@ -95,6 +121,10 @@ public final class RetainedJournal {
             }
             payloads.trim();
         }
+    }
+
+    private boolean takesRecovered(String topic) {
+        return payloads.isPersistent() && trie.slot(topic) == null && tombstones.get(topic) == null;
     }
 
     private void loseEvicted(Predicate<RetainedSlot> survives) {
@@ -134,6 +164,7 @@ public final class RetainedJournal {
                     .filter(record -> Arrays.binarySearch(needed, record) < 0)
                     .forEach(journal::drop);
             trie.forEach(payloads::write);
+            tombstones.writeAll();
             payloads.trim();
         }
     }
@@ -142,6 +173,7 @@ public final class RetainedJournal {
     public void detach() {
         synchronized (retained) {
             payloads.detach();
+            tombstones.unwriteAll();
         }
         reader.abort();
         if (payloads.evicted() > 0) {
@@ -157,7 +189,9 @@ public final class RetainedJournal {
             if (payloads.isPersistent() == isPersistent) {
                 return;
             }
+            tombstones.unwriteAll();
             payloads.setPersistent(isPersistent);
+            tombstones.writeAll();
             trie.forEach(isPersistent ? payloads::write : payloads::unwrite);
             payloads.trim();
         }

@@ -55,6 +55,7 @@ public final class RetainedMessages {
 
     private final RetainedTree trie;
     private final RetainedPayloads payloads;
+    private final RetainedTombstones tombstones;
     private final RetainedReader reader;
     private final RetainedIncidents incidents;
     private final RetainedJournal journal;
@@ -83,9 +84,10 @@ public final class RetainedMessages {
         this.startMillis = env.currentTimeMillis();
         this.trie = new RetainedTree(budget, indexes);
         this.payloads = new RetainedPayloads(this, budget);
+        this.tombstones = new RetainedTombstones(payloads::target);
         this.reader = new RetainedReader(this, payloads, this::lose);
         this.incidents = new RetainedIncidents(env, budget);
-        this.journal = new RetainedJournal(env, this, trie, payloads, reader);
+        this.journal = new RetainedJournal(env, this, trie, payloads, tombstones, reader);
     }
 
     /** What became of a retained PUBLISH. */
@@ -361,7 +363,7 @@ public final class RetainedMessages {
     public synchronized void replicate(long nodeId) {
         ownNode = nodeId;
         if (versions == null) {
-            versions = new RetainedVersions();
+            versions = new RetainedVersions(tombstones);
             trie.forEach(slot -> {
                 if (!slot.isDoubtful) {
                     versions.put(slot, versionOf(slot));
@@ -485,11 +487,9 @@ public final class RetainedMessages {
             if (versions == null || buckets.isEmpty()) {
                 return topics;
             }
-            versions.withoutSlot().forEach((topic, version) -> {
-                if (version.removed() && buckets.get(RetainedVersions.bucketOf(topic))) {
-                    topics.add(topic);
-                }
-            });
+            tombstones.topics().stream()
+                    .filter(topic -> buckets.get(RetainedVersions.bucketOf(topic)))
+                    .forEach(topics::add);
         }
         trie.forEach(slot -> {
             if (slot.hasVersion && buckets.get(RetainedVersions.bucketOf(slot.topic()))) {
@@ -604,6 +604,8 @@ public final class RetainedMessages {
                 know(slot, next);
             }
             onChange.accept(topic);
+        } else if (slot != null) {
+            tombstones.remove(topic);
         }
     }
 
@@ -709,8 +711,8 @@ public final class RetainedMessages {
                     }
                     return over;
                 });
-                versions.forgetRemovals(RetainedVersions.timeOf(nowMillis - RetainedVersions.TOMBSTONE_MILLIS));
             }
+            tombstones.removeBefore(RetainedVersions.timeOf(nowMillis - RetainedVersions.TOMBSTONE_MILLIS));
             if (isStarved && payloads.admits(budget.limit() / RETRY_DIVISOR) && !payloads.isUnwritable()) {
                 askAgain();
             }

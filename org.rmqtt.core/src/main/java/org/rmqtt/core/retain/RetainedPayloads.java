@@ -57,7 +57,8 @@ final class RetainedPayloads {
     }
 
     /** The journal to which new messages are written. */
-    private @Nullable Journal target() {
+    @Nullable
+    Journal target() {
         return isPersistent ? journal : null;
     }
 

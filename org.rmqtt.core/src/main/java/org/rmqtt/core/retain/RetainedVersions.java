@@ -13,18 +13,15 @@ final class RetainedVersions {
     /** How long a removal is remembered, in milliseconds. */
     static final long TOMBSTONE_MILLIS = RetainedMessages.REMEMBERED_MILLIS;
 
-    /** The most removals that are remembered; then the oldest half is forgotten. */
-    static final int MAX_TOMBSTONES = 200_000;
-
     private static final int COUNTER_BITS = 16;
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;
     private static final long FNV_PRIME = 0x100000001b3L;
 
-    /** The versions of topics without a slot: tombstones, and messages that this node has refused. */
+    /** The versions of messages that this node has refused. */
     private final Map<String, Version> versions = new HashMap<>();
 
     private final long[] buckets = new long[RetainedMessages.BUCKETS];
-    private int tombstones;
+    private final RetainedTombstones tombstones;
     private long last;
     private long digest;
 
@@ -39,10 +36,10 @@ final class RetainedVersions {
         boolean isNewerThan(Version other) {
             return other == null || time > other.time || time == other.time && node > other.node;
         }
+    }
 
-        long millis() {
-            return time >>> COUNTER_BITS;
-        }
+    RetainedVersions(RetainedTombstones tombstones) {
+        this.tombstones = tombstones;
     }
 
     static long timeOf(long millis) {
@@ -51,13 +48,17 @@ final class RetainedVersions {
 
     /** A version that is newer than all that this node has seen. */
     Version next(long node, boolean removed, long nowMillis) {
-        last = Math.max(last + 1, timeOf(nowMillis));
+        last = Math.max(Math.max(last, tombstones.newestTime()) + 1, timeOf(nowMillis));
         return new Version(last, node, removed);
     }
 
     /** The version of a topic with its slot, which may be null; null if there is none. */
     Version of(String topic, RetainedSlot slot) {
-        return slot != null && slot.hasVersion ? of(slot) : versions.get(topic);
+        if (slot != null && slot.hasVersion) {
+            return of(slot);
+        }
+        Version refused = versions.get(topic);
+        return refused == null ? tombstones.get(topic) : refused;
     }
 
     private static Version of(RetainedSlot slot) {
@@ -69,44 +70,42 @@ final class RetainedVersions {
         assert !version.removed() && !slot.isRemoved();
         forget(slot);
         forget(slot.topic());
+        tombstones.remove(slot.topic());
         last = Math.max(last, version.time());
         slot.hasVersion = true;
         slot.versionTime = version.time();
         slot.versionNode = version.node();
-        count(slot.topic(), version, 1);
+        count(slot.topic(), version);
     }
 
     /** Sets the version of a topic without a slot. */
     void put(String topic, Version version) {
         last = Math.max(last, version.time());
-        Version old = versions.put(topic, version);
-        count(topic, old, -1);
-        count(topic, version, 1);
-        if (tombstones > MAX_TOMBSTONES) {
-            long middle = (version.time() + timeOf(version.millis() - TOMBSTONE_MILLIS)) / 2;
-            forgetRemovals(middle);
+        forget(topic);
+        if (version.removed()) {
+            tombstones.add(new RetainedTombstones.Tombstone(topic, version.time(), version.node()));
+        } else {
+            tombstones.remove(topic);
+            versions.put(topic, version);
+            count(topic, version);
         }
     }
 
     void forget(RetainedSlot slot) {
         if (slot.hasVersion) {
-            count(slot.topic(), of(slot), -1);
+            count(slot.topic(), of(slot));
             slot.hasVersion = false;
         }
     }
 
-    /** Forgets the version of a topic without a slot. */
+    /** Forgets the version of a refused message. */
     void forget(String topic) {
-        count(topic, versions.remove(topic), -1);
+        count(topic, versions.remove(topic));
     }
 
-    private void count(String topic, Version version, int sign) {
-        if (version == null) {
-            return;
-        }
-        if (version.removed()) {
-            tombstones += sign;
-        } else {
+    /** Adds a version to the digests, or takes it out again. */
+    private void count(String topic, Version version) {
+        if (version != null) {
             long hash = hash(topic, version);
             digest ^= hash;
             buckets[bucketOf(topic)] ^= hash;
@@ -134,17 +133,12 @@ final class RetainedVersions {
         return hash ^ hash >>> 32;
     }
 
-    /** Forgets removals that are older than a hybrid time. */
-    void forgetRemovals(long before) {
-        forgetIf((topic, version) -> version.removed() && version.time() < before);
-    }
-
-    /** Forgets what a test picks among the topics without a slot. */
+    /** Forgets what a test picks among the refused messages. */
     void forgetIf(BiPredicate<String, Version> which) {
         versions.entrySet().removeIf(entry -> {
             boolean picked = which.test(entry.getKey(), entry.getValue());
             if (picked) {
-                count(entry.getKey(), entry.getValue(), -1);
+                count(entry.getKey(), entry.getValue());
             }
             return picked;
         });
@@ -153,9 +147,5 @@ final class RetainedVersions {
     /** Equal on nodes that have the same messages in the same versions. */
     long digest() {
         return digest;
-    }
-
-    Map<String, Version> withoutSlot() {
-        return versions;
     }
 }
