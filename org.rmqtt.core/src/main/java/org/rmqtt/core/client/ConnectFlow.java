@@ -356,6 +356,9 @@ final class ConnectFlow {
         }
         long reserved = connection.info().isInner() ? 0 : reserveMemory();
         if (reserved >= 0) {
+            if (!settled) {
+                services.cluster().beginClaim(connection.id());
+            }
             sessionClaim.submit(reserved);
         } else {
             client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
@@ -531,6 +534,7 @@ final class ConnectFlow {
     private void settle(Counter end) {
         if (!settled) {
             settled = true;
+            services().cluster().endClaim(connection.id());
             client.context().counters().add(end);
             if (fetched != null) {
                 fetched.run();

@@ -125,7 +125,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 parts.routing(),
                 parts.obligations(),
                 inboxes);
-        this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.log()));
+        this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
         this.probe = new CommitProbe(env, replica, parts.log());
         parts.side().followLog(hub::applied, heartbeat::catchUp);

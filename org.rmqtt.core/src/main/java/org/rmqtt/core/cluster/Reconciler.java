@@ -8,6 +8,7 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
+import org.rmqtt.core.session.ClusterSide;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.state.ClientRecord;
@@ -23,12 +24,14 @@ final class Reconciler {
 
     private final Environment env;
     private final SessionRegistry registry;
+    private final ClusterSide side;
     private final LogSwitch log;
     private long seenLost;
     private int looks;
     private Map<String, Long> suspects = new HashMap<>();
 
-    Reconciler(Environment env, SessionRegistry registry, LogSwitch log) {
+    Reconciler(Environment env, SessionRegistry registry, ClusterSide side, LogSwitch log) {
+        this.side = side;
         this.env = env;
         this.registry = registry;
         this.log = log;
@@ -44,7 +47,8 @@ final class Reconciler {
         Map<String, Long> found = new HashMap<>();
         List<Command> owed = new ArrayList<>();
         for (ClientRecord client : replica.clients()) {
-            if (client.isOnline() && client.owner().equals(own)) {
+            // a CONNECT may wait for a will, for its inbox or for a stalled loop
+            if (client.isOnline() && client.owner().equals(own) && !side.isClaiming(client.connectionId())) {
                 Session session = registry.get(client.clientId());
                 if (session == null || !session.isOnline()) {
                     check(client, session, found, owed);

@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -24,6 +25,9 @@ public final class ClusterSide {
     private static final long LEFT_NANOS = TimeUnit.MINUTES.toNanos(1);
 
     private final Environment env;
+    /** The ids of the connections whose CONNECT is admitted and not answered; bounded by the listeners' handshake limits. */
+    private final Set<Long> claiming = ConcurrentHashMap.newKeySet();
+
     private volatile Set<String> leftBehind = Set.of();
     private volatile long leftNanos;
     private volatile boolean subscribeAckAll;
@@ -106,6 +110,21 @@ public final class ClusterSide {
     public void followLog(LongSupplier newAppliedIndex, BooleanSupplier newCatchUp) {
         appliedIndex = newAppliedIndex;
         catchUp = newCatchUp;
+    }
+
+    /** A connection is about to claim its client id. */
+    public void beginClaim(long connectionId) {
+        claiming.add(connectionId);
+    }
+
+    /** The connection has been attached to its session, refused or closed. */
+    public void endClaim(long connectionId) {
+        claiming.remove(connectionId);
+    }
+
+    /** Whether the shared state may know a connection that is not attached to its session yet. */
+    public boolean isClaiming(long connectionId) {
+        return claiming.contains(connectionId);
     }
 
     /** The log index that the routing table reflects. */
