@@ -36,8 +36,11 @@ public final class ObligationRunner implements StateObserver {
     private final OpenWills wills;
     private final Map<Long, Obligation> open = new ConcurrentHashMap<>();
 
-    /** The numbers of the wills that are published and not settled: a will may become due anew meanwhile. */
-    private final Set<Long> published = ConcurrentHashMap.newKeySet();
+    /**
+     * The numbers of the wills that are being published, or reported as done. None begins a second time: by then its session may be
+     * gone, which alone knows whether a DISCONNECT has discarded it.
+     */
+    private final Set<Long> inProgress = ConcurrentHashMap.newKeySet();
 
     /** What the present command has made begin; of the applier. */
     private final List<Runnable> begun = new ArrayList<>();
@@ -92,10 +95,11 @@ public final class ObligationRunner implements StateObserver {
     /** The same with the result of {@link #publishersFor}. */
     public void reset(BrokerState state, Collection<Obligation> leftBehind, Map<String, WillPublisher> known) {
         Collection<Obligation> obligations = state.obligations();
-        open.clear();
         Set<Long> stay = new HashSet<>();
+        obligations.stream().filter(each -> each.nodeId() == ownNode).forEach(each -> stay.add(each.number()));
+        open.values().removeIf(each -> !stay.contains(each.number()));
         leftBehind.forEach(will -> stay.add(will.number()));
-        published.retainAll(stay);
+        inProgress.retainAll(stay);
         leftBehind.forEach(will -> publishSoon(will, publishers.apply(will.clientId())));
         wills.reset(obligations.stream().filter(Obligation::isWill).toList());
         long now = env.currentTimeMillis();
@@ -162,7 +166,7 @@ public final class ObligationRunner implements StateObserver {
     public void settled(Obligation obligation) {
         open.remove(obligation.id());
         if (obligation.isWill()) {
-            published.remove(obligation.number());
+            inProgress.remove(obligation.number());
             wills.remove(obligation);
         }
     }
@@ -199,7 +203,7 @@ public final class ObligationRunner implements StateObserver {
         log.submit(new Command.Done(log.node(), 0), reply -> {
             if (reply instanceof CommandReply.Refused) {
                 loop.schedule(() -> await(will, publisher), RETRY_MILLIS, TimeUnit.MILLISECONDS);
-            } else if (will.equals(open.get(will.id()))) {
+            } else if (will.equals(open.get(will.id())) && inProgress.add(will.number())) {
                 loop.execute(() -> publish(will, publisher));
             }
         });
@@ -208,23 +212,29 @@ public final class ObligationRunner implements StateObserver {
     /** No claim discards a will that is due; but a DISCONNECT that has come does, even if nobody has read that yet. */
     private void publishSoon(Obligation will, WillPublisher publisher) {
         SessionLoop loop = publisher.loop();
-        loop.execute(() -> loop.afterInput(() -> publish(will, publisher)));
+        if (inProgress.add(will.number())) {
+            loop.execute(() -> loop.afterInput(() -> publish(will, publisher)));
+        }
     }
 
     private void publish(Obligation will, WillPublisher publisher) {
-        if (published.add(will.number())) {
-            publisher.publish(will, () -> report(will, publisher));
-        }
+        publisher.publish(will, () -> report(will, publisher));
     }
 
     private void report(Obligation will, WillPublisher publisher) {
-        // the same id means something else in another log
-        Obligation now = open.get(will.id());
-        if (now != null && now.number() == will.number()) {
-            submit(new Command.Done(log.node(), will.id()), publisher.loop(), () -> report(will, publisher));
-        } else {
-            published.remove(will.number());
+        if (!isOpen(will)) {
+            inProgress.remove(will.number());
         }
+        // checked again, because the applier may have given the will back to this node meanwhile
+        if (isOpen(will)) {
+            submit(new Command.Done(log.node(), will.id()), publisher.loop(), () -> report(will, publisher));
+        }
+    }
+
+    /** The same id means something else in another log. */
+    private boolean isOpen(Obligation will) {
+        Obligation now = open.get(will.id());
+        return now != null && now.number() == will.number();
     }
 
     private void submit(Command command, SessionLoop loop, Runnable again) {
