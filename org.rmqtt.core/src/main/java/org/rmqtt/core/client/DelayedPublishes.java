@@ -33,16 +33,21 @@ final class DelayedPublishes {
                 }
             });
         } else if (!schedule(message, qos, packetId, seconds)) {
-            routing.route(message, qos, packetId);
+            routing.inOrder(
+                    message,
+                    qos,
+                    packetId,
+                    () -> routing.routeNow(DelayedMessages.asPublished(message), qos, packetId, false));
         }
     }
 
     /** Schedules or refuses a message; false if it must be routed at once instead. */
     boolean schedule(Message message, QoS qos, int packetId, long seconds) {
         boolean isOnReplicas = qos == QoS.EXACTLY_ONCE && session.isReplicated();
-        // with the number that the replicas have, it is recognized if another node accepts it too
-        Message later =
-                isOnReplicas ? message : message.withNumber(context.delivery().nextNumber());
+        // with its own number, it is recognized if a repeat is accepted or routed too
+        Message later = qos == QoS.EXACTLY_ONCE
+                ? message
+                : message.withNumber(context.delivery().nextNumber());
         Runnable withRecord =
                 qos == QoS.EXACTLY_ONCE && !isOnReplicas ? () -> received().complete(packetId) : null;
         Ticket durable = new Ticket();

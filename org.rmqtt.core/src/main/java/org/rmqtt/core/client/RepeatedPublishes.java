@@ -53,7 +53,7 @@ final class RepeatedPublishes {
         // the node that accepted a delayed message may have failed before persisting it
         if (!isDelayed
                 || !new DelayedPublishes(client, routing).schedule(message, QoS.EXACTLY_ONCE, packetId, delaySeconds)) {
-            Message routed = isDelayed && session.isReplicated() ? DelayedMessages.asPublished(message) : message;
+            Message routed = isDelayed ? DelayedMessages.asPublished(message) : message;
             routing.routeNow(routed, QoS.EXACTLY_ONCE, packetId, true);
         }
     }

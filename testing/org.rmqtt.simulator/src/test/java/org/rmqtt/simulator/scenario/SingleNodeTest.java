@@ -101,4 +101,25 @@ class SingleNodeTest extends ClusterScenario {
         connect(away, 1);
         expect(away, "later");
     }
+
+    @Test
+    void aDelayedMessageOverTheLimitArrivesOnceIfItsRepeatFindsRoom() {
+        SimNode node = create(1, SimCluster.Settings.of(1)).start().node(1);
+        SimClient subscriber = persistent("subscriber", 1);
+        subscribe(subscriber, "t", QoS.EXACTLY_ONCE);
+        SimClient publisher = persistent("publisher", 1);
+        broker(1).registry().get("publisher").context().services().delayed().configure(0, true);
+        publisher.turnDeaf();
+        publisher.publish("$delayed/1/t", "once", QoS.EXACTLY_ONCE);
+        expect(subscriber, "once");
+
+        node.kill();
+        cluster.start();
+        connect(subscriber, 1);
+        connect(publisher, 1);
+        until("the repeat is acknowledged", publisher::isQuiet);
+        cluster.scheduler().runFor(2000);
+
+        expect(subscriber, "once");
+    }
 }
