@@ -143,7 +143,7 @@ final class Compactor {
     private void replace(List<Segment> some) throws IOException {
         Header first = some.get(0).header;
         long covers = some.get(some.size() - 1).header.covers();
-        Header header = new Header(first.id(), covers, random.nextLong(), first.first());
+        Header header = new Header(first.id(), covers, random.nextLong(), first.first(), first.lengths());
         String unfinished = header.name() + UNFINISHED;
         StoredFile file = folder.create(unfinished);
         Segment copy = new Segment(header, file);
@@ -151,6 +151,7 @@ final class Compactor {
         try {
             header.write(file);
             copy(some, copy);
+            header.withLength(copy.length).write(file);
             file.force();
             mark.removing(some.size() - 1);
             folder.rename(unfinished, header.name());

@@ -15,7 +15,8 @@ import java.util.zip.CRC32C;
  * 24  long     the last id whose records are in this file: files from the next one up to it are out of date
  * 32  long     salt
  * 40  long     the number from which those of records are counted
- * 48  16 bytes 0
+ * 48  12 bytes the {@link Lengths}
+ * 60  4 bytes  0
  * </pre>
  *
  * @param id the place of the file among the others; its name says the same
@@ -23,7 +24,7 @@ import java.util.zip.CRC32C;
  * @param salt a random number that is in every check sum, so that nothing a client sends is ever taken for an entry
  * @param first not above the number of any record in the file
  */
-record Header(long id, long covers, long salt, long first, int version) {
+record Header(long id, long covers, long salt, long first, int version, Lengths lengths) {
     private static final long MAGIC = 0x524D_5154_544A_4E4CL;
     /** Version 2 has the same layout as 1. It stops release b10a2f72, which would drop the inbox records that it cannot place. */
     private static final int VERSION = 2;
@@ -37,8 +38,38 @@ record Header(long id, long covers, long salt, long first, int version) {
 
     private static final String SUFFIX = ".segment";
 
-    Header(long id, long covers, long salt, long first) {
-        this(id, covers, salt, first, VERSION);
+    /**
+     * What shows that a file has lost whole groups at its end. Earlier releases wrote zeros.
+     *
+     * @param previousSalt the lower half of the salt of the previous file, since a compaction may replace that by a shorter one
+     * @param previous the length of that file when this one was created
+     * @param own the length of this file if a compaction has written it; otherwise 0
+     */
+    record Lengths(int previousSalt, int previous, int own) {
+        static final Lengths NONE = new Lengths(0, 0, 0);
+
+        static Lengths after(Segment previous) {
+            return new Lengths((int) previous.header.salt(), cap(previous.length), 0);
+        }
+
+        private static int cap(long length) {
+            return (int) Math.min(length, Integer.MAX_VALUE);
+        }
+    }
+
+    Header(long id, long covers, long salt, long first, Lengths lengths) {
+        this(id, covers, salt, first, VERSION, lengths);
+    }
+
+    /** The header of a file that a compaction has finished. */
+    Header withLength(long length) {
+        return new Header(
+                id, covers, salt, first, new Lengths(lengths.previousSalt, lengths.previous, Lengths.cap(length)));
+    }
+
+    /** How many bytes this file has had at least, given the header of the next one. */
+    long minLength(Header next) {
+        return Math.max(lengths.own, next.lengths.previousSalt == (int) salt ? next.lengths.previous : 0);
     }
 
     /** Whether this release may append to the file. */
@@ -76,6 +107,7 @@ record Header(long id, long covers, long salt, long first, int version) {
         ByteBuffer copy = ByteBuffer.allocate(COPY_BYTES);
         copy.putLong(MAGIC).putInt(version).putInt(0);
         copy.putLong(id).putLong(covers).putLong(salt).putLong(first);
+        copy.putInt(lengths.previousSalt).putInt(lengths.previous).putInt(lengths.own);
         copy.putInt(12, sum(copy.array()));
         target.put(copy.array());
     }
@@ -109,6 +141,7 @@ record Header(long id, long covers, long salt, long first, int version) {
             throw new IOException(where + " has format " + version + ", but this release reads " + VERSION
                     + ": run the release that wrote it, or move the directory away to start without its sessions");
         }
-        return new Header(copy.getLong(16), copy.getLong(24), copy.getLong(32), copy.getLong(40), version);
+        Lengths lengths = new Lengths(copy.getInt(48), copy.getInt(52), copy.getInt(56));
+        return new Header(copy.getLong(16), copy.getLong(24), copy.getLong(32), copy.getLong(40), version, lengths);
     }
 }

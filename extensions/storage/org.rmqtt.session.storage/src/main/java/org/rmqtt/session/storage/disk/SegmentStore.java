@@ -91,8 +91,13 @@ final class SegmentStore implements Closeable {
         }
         long last = 0;
         EntryReader reader = new EntryReader(SCAN_BYTES);
-        for (Segment segment : segments.all()) {
-            last = Math.max(last, scan(segment, reader, segment == segments.last()));
+        List<Segment> all = segments.all();
+        for (int i = 0; i < all.size(); i++) {
+            long damages = counts.damages();
+            last = Math.max(last, scan(all.get(i), reader, i == all.size() - 1));
+            if (i < all.size() - 1 && counts.damages() == damages) {
+                checkLength(all.get(i), all.get(i + 1).header);
+            }
         }
         String missing = mark.verify(damage);
         if (!missing.isEmpty() && counts.damages() == damagesBefore) {
@@ -103,6 +108,17 @@ final class SegmentStore implements Closeable {
             writeAgain(segments.last(), closedAt);
         }
         return last;
+    }
+
+    /** A segment that is truncated between two groups looks complete by itself. */
+    private void checkLength(Segment segment, Header next) {
+        long expected = segment.header.minLength(next);
+        if (segment.length < expected) {
+            damaged(
+                    segment.header.name(),
+                    segment.length,
+                    " is truncated: of " + expected + " synced bytes, " + segment.length + " are readable");
+        }
     }
 
     /** See {@link Journal#losses}. */
@@ -298,7 +314,13 @@ final class SegmentStore implements Closeable {
                 && latest.reaches(group.last())) {
             return latest;
         }
-        Header header = header(latest == null ? 1 : latest.header.covers() + 1, group.first());
+        long id = latest == null ? 1 : latest.header.covers() + 1;
+        Header header = new Header(
+                id,
+                id,
+                random.nextLong(),
+                group.first(),
+                latest == null ? Header.Lengths.NONE : Header.Lengths.after(latest));
         StoredFile file = folder.create(header.name());
         try {
             header.write(file);
@@ -311,10 +333,6 @@ final class SegmentStore implements Closeable {
         Segment segment = new Segment(header, file);
         segments.add(segment);
         return segment;
-    }
-
-    private Header header(long id, long first) {
-        return new Header(id, id, random.nextLong(), first);
     }
 
     /** Makes some room, see {@link Compactor#step}. */

@@ -191,6 +191,28 @@ class DamageTest {
         assertThat(losses()).containsExactly(1L, 0L);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierSegmentThatIsTruncatedBetweenGroupsIsALoss(boolean isCompacted) throws IOException {
+        try (SegmentStore store = new SegmentStore(new DiskFolder(folder), new Counts(damage -> {}))) {
+            GroupCommit groups = new GroupCommit(store, store.open());
+            groups.intake().append(() -> new byte[10]);
+            long dropped = groups.intake().append(() -> new byte[10_000]);
+            groups.turn(1);
+            groups.intake().drop(dropped);
+            groups.turn(1);
+            if (isCompacted) {
+                assertThat(store.compact(10_000, true)).isTrue();
+            }
+        }
+        assertThat(losses()).containsExactly(0L, 0L);
+
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), Header.BYTES));
+
+        assertThat(losses()).containsExactly(1L, 1L);
+        assertThat(losses()).containsExactly(1L, 1L);
+    }
+
     @Test
     void aSegmentOfTheFirstFormatIsReadAndNotAppendedTo() throws IOException {
         write(1, 1);

@@ -14,7 +14,7 @@ class SegmentTest {
     @Test
     void knowsItsLiveBytesWheneverItIsAsked() {
         Random random = new Random(3);
-        Segment segment = new Segment(new Header(1, 1, 0, FIRST), null);
+        Segment segment = new Segment(new Header(1, 1, 0, FIRST, Header.Lengths.NONE), null);
         BitSet live = new BitSet();
         int next = 5;
         for (int step = 0; step < 2000; step++) {
