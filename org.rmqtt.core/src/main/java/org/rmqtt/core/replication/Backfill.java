@@ -53,7 +53,7 @@ final class Backfill {
     private List<Long> wanted = List.of();
 
     private final Set<Long> lacking = new HashSet<>();
-    private final Set<Long> droppedEarlier = new HashSet<>();
+    private final Set<Long> droppedByHolders = new HashSet<>();
     /** Rotates over the nodes that may have entries; it stays with one that has. */
     private int source;
 
@@ -186,7 +186,7 @@ final class Backfill {
         wanted = wanted.stream().filter(this::isAbsent).toList();
         if (wanted.isEmpty()) {
             lacking.clear();
-            droppedEarlier.clear();
+            droppedByHolders.clear();
             wanted = log.records().first(RecordKind.ABSENT, batchEntries).stream()
                     .map(RecordRef::number)
                     .toList();
@@ -229,7 +229,7 @@ final class Backfill {
             log.records().backfill(record);
             bytes += record.getRecord().size();
         }
-        droppedEarlier.addAll(reply.getDroppedList());
+        droppedByHolders.addAll(reply.getDroppedList());
         wanted = wanted.stream()
                 .limit(reply.getExamined())
                 .filter(this::isAbsent)
@@ -248,7 +248,7 @@ final class Backfill {
     private void giveUp() {
         int lost = (int) wanted.stream()
                 .filter(number ->
-                        !droppedEarlier.contains(number) && !log.records().wasDroppedEarlier(number))
+                        !droppedByHolders.contains(number) && !log.records().wasDroppedEarlier(number))
                 .count();
         wanted.forEach(log::dropAbsent);
         wanted = List.of();

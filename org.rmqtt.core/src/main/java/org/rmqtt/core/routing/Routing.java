@@ -7,13 +7,11 @@ import org.rmqtt.state.BrokerState;
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */
 public final class Routing {
     private volatile RoutingTable current;
-    private volatile TopicIndexes indexes;
     private volatile Function<String, LocalClient> relays = clientId -> null;
 
     /** Begins with a table. */
     public Routing(RoutingTable first) {
         current = first;
-        indexes = first.indexes();
     }
 
     /** The table to read; any thread. */
@@ -23,7 +21,7 @@ public final class Routing {
 
     /** The service that creates new indexes; any thread. */
     public TopicIndexes indexes() {
-        return indexes;
+        return current.indexes();
     }
 
     /**
@@ -33,15 +31,13 @@ public final class Routing {
      * @return false if the table shows another state, because the node is joining or leaving a cluster
      */
     public synchronized boolean reindex(TopicIndexes wanted, BrokerState held) {
-        boolean isDone = current.reindex(wanted, held);
-        indexes = current.indexes();
-        return isDone;
+        return current.reindex(wanted, held);
     }
 
     /** Puts another table in its place, while nothing is applied to the state of that one. */
     public synchronized void replace(RoutingTable next) {
         // the service may have changed while the table was filled
-        next.reindex(indexes, next.shown());
+        next.reindex(indexes(), next.shown());
         next.relayBy(relays);
         current = next;
     }
