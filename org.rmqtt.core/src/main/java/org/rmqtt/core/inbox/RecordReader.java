@@ -39,17 +39,16 @@ public final class RecordReader {
      */
     public static void read(Journal journal, List<RecordRef> records, Consumer<List<StoredRecord>> taker) {
         RecordReader reader = new RecordReader(records);
-        long[] locations = reader.locations();
-        if (locations.length == 0) {
-            taker.accept(reader.results());
+        if (needsJournal(records)) {
+            journal.read(reader.locations(), reader.found::put, () -> taker.accept(reader.results()));
         } else {
-            journal.read(locations, reader.found::put, () -> taker.accept(reader.results()));
+            taker.accept(reader.results());
         }
     }
 
-    /** Whether any of the records has to be read from a journal. */
+    /** Whether any of the records has to be read from a journal. A lost one has to, because a damaged journal holds its reads. */
     public static boolean needsJournal(List<RecordRef> records) {
-        return records.stream().anyMatch(RecordReader::isUnread);
+        return records.stream().anyMatch(record -> record.content() == null && record.kind() != RecordKind.ABSENT);
     }
 
     private static boolean isUnread(RecordRef record) {

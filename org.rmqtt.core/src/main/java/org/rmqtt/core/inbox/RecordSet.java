@@ -166,6 +166,7 @@ public final class RecordSet {
                 writeMark();
             }
         }
+        reportLoss();
     }
 
     void writeMark() {
@@ -387,7 +388,7 @@ public final class RecordSet {
     boolean evict(long number) {
         attach();
         RecordRef record = table.get(number);
-        boolean isStored = record != null && record.location() != 0 && journal == node.latest();
+        boolean isStored = record != null && record.location() != 0 && node.retains(journal);
         if (isStored) {
             table.replace(record.withContent(null));
         }
@@ -413,11 +414,14 @@ public final class RecordSet {
         return journal == node.current() && !hasLostRecords;
     }
 
-    /** Whether records have been lost with a journal since the last call. */
-    public boolean takeLoss() {
-        boolean lost = hasLostRecords;
-        hasLostRecords = false;
-        return lost;
+    /** An incomplete set reports only when it gets an owner: until then nobody relies on it. */
+    private void reportLoss() {
+        if (hasLostRecords && owner != null) {
+            hasLostRecords = false;
+            if (owner.inbox() != 0) {
+                journal.reportIncompleteReplica();
+            }
+        }
     }
 
     /**
@@ -448,10 +452,11 @@ public final class RecordSet {
                 survivors.accept(payload.number());
             }
         });
+        reportLoss();
     }
 
     private void forgetLocation(RecordRef record) {
-        hasLostRecords |= record.content() == null && record.kind() != RecordKind.ABSENT;
+        hasLostRecords |= record.content() == null && record.location() != 0;
         table.replace(new RecordRef(record.number(), 0, null, record.content(), record.kind()));
     }
 
@@ -464,9 +469,10 @@ public final class RecordSet {
             mark = 0;
             needsRewrite = true;
             rename();
+            table.forEach(this::forgetLocation);
+            reportLoss();
             // session numbers mean something else in another journal; the session assigns its new one
             owner = owner != null && owner.session() != 0 ? null : owner;
-            table.forEach(this::forgetLocation);
         }
         if (current != null && needsRewrite) {
             needsRewrite = false;

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
@@ -16,6 +17,7 @@ public final class JournalAttachment implements Journal {
     private final Journal journal;
     private final PayloadStore payloads;
     private final LongAdder records = new LongAdder();
+    private final AtomicLong incompleteReplicas = new AtomicLong();
 
     /** The sorted numbers that recovery found; only set while the journal is rewritten from memory. */
     private volatile long[] recovered;
@@ -77,9 +79,20 @@ public final class JournalAttachment implements Journal {
         return number;
     }
 
+    /** Includes the {@link #incompleteReplicas}. */
     @Override
     public long losses() {
-        return journal.losses();
+        return journal.losses() + incompleteReplicas.get();
+    }
+
+    /** A replica has lost records that only an earlier attachment had. That counts as damage, although this journal is intact. */
+    public void reportIncompleteReplica() {
+        incompleteReplicas.incrementAndGet();
+    }
+
+    /** How many of the {@link #losses} the journal itself does not know, so that its next attachment does not count them. */
+    public long incompleteReplicas() {
+        return incompleteReplicas.get();
     }
 
     @Override
@@ -126,15 +139,20 @@ public final class JournalAttachment implements Journal {
 
     @Override
     public void read(long[] numbers, Visitor visitor, Runnable done) {
-        journal.read(numbers, visitor, () -> {
+        Runnable finish = () -> {
             if (!holds(done)) {
                 done.run();
             }
-        });
+        };
+        if (numbers.length == 0) {
+            finish.run();
+        } else {
+            journal.read(numbers, visitor, finish);
+        }
     }
 
     private synchronized boolean holds(Runnable done) {
-        return journal.losses() > toleratedLosses && heldReads.add(done);
+        return losses() > toleratedLosses && heldReads.add(done);
     }
 
     /**
@@ -144,7 +162,7 @@ public final class JournalAttachment implements Journal {
      */
     public synchronized List<Runnable> tolerate(long losses) {
         toleratedLosses = losses;
-        if (heldReads.isEmpty() || journal.losses() > losses) {
+        if (heldReads.isEmpty() || losses() > losses) {
             return List.of();
         }
         List<Runnable> released = List.copyOf(heldReads);

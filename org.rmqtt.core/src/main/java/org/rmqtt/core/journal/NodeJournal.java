@@ -70,6 +70,11 @@ public final class NodeJournal {
         return current == null ? detached : current;
     }
 
+    /** Whether a record may be left to a journal. Not while that returns: the records that stay may have been listed already. */
+    public boolean retains(JournalAttachment some) {
+        return some == journal || some == latest() && returning == null;
+    }
+
     /** The journal, or null if nothing is persisted. */
     public JournalAttachment current() {
         return journal;

@@ -108,6 +108,7 @@ public final class PersistentInboxes implements PersistentPart {
             }
         }
         scan = null;
+        replicas.identity().guard(journal);
         // a client that connects meanwhile must not begin a second inbox
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);
         registry.all().forEach(session -> session.loop().execute(session.outbound()::forgetUnread));
@@ -135,6 +136,7 @@ public final class PersistentInboxes implements PersistentPart {
     @Override
     public void begin(JournalAttachment journal) {
         scan = null;
+        replicas.identity().guard(journal);
         attach(journal);
     }
 

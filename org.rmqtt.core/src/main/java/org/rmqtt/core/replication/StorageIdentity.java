@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Says whether this node's storage still has everything that the node has confirmed as a replica. Thread-safe.
  *
  * <p>The storage has a random <em>number</em>; a node that joins with another one is removed from all replica sets. It takes a new
- * number when its journal reports damage, when the last process went on without the journal, or when it is behind its own
+ * number when its journal reports damage or returns without records of a replica, when the last process went on without the journal, or when it is behind its own
  * <em>version</em>. That version rises about once a second while the content changes. Other nodes persist it as witnesses, which is
  * how a directory that was restored from a snapshot is recognised.
  */
@@ -153,11 +153,21 @@ public final class StorageIdentity {
         records.clear();
     }
 
+    /** A journal is about to be used. If it is damaged, not even its first reads may finish. */
+    public synchronized void guard(JournalAttachment newJournal) {
+        newJournal.tolerate(hasPeers ? knownLosses(newJournal) : Long.MAX_VALUE);
+    }
+
+    /** A journal that returns may have found damage when it was opened. */
+    private long knownLosses(JournalAttachment newJournal) {
+        long stored = newJournal.losses() - newJournal.incompleteReplicas();
+        return isAnnounced ? Math.min(losses, stored) : stored;
+    }
+
     /** The journal has all inboxes of this node, and carries the identity from now on. */
     public synchronized void attach(JournalAttachment newJournal) {
         journal = newJournal;
-        // a journal that returns may have found damage when it was opened
-        losses = isAnnounced ? Math.min(losses, newJournal.losses()) : newJournal.losses();
+        losses = knownLosses(newJournal);
         repairedLosses = losses;
         gateReads();
         write(false);
@@ -176,8 +186,14 @@ public final class StorageIdentity {
             written = new Version(written.store(), written.version() + 1);
             synced = written;
         }
+        losses = storedLosses();
         journal = null;
         records.clear();
+    }
+
+    /** The known losses as the journal counts them. It is below the journal's count until an incomplete replica is announced. */
+    private long storedLosses() {
+        return journal == null ? losses : losses - journal.incompleteReplicas();
     }
 
     private void write(boolean isIncomplete) {
@@ -187,7 +203,7 @@ public final class StorageIdentity {
         KeptStorageProto.Builder proto = KeptStorageProto.newBuilder()
                 .setStore(written.store())
                 .setVersion(written.version())
-                .setLosses(losses)
+                .setLosses(storedLosses())
                 .setIncomplete(isIncomplete);
         witnessed.forEach((node, its) -> proto.addWitnessed(KeptWitnessProto.newBuilder()
                 .setNode(node)

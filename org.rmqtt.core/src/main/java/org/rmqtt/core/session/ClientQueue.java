@@ -394,9 +394,9 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
-    /** There is another journal, which does not have what only the one before had. */
+    /** There is another journal, which does not have what only the one before had. Other replicas may have it, so they decide. */
     void forgetUnread() {
-        if (hasUnread()) {
+        if (hasUnread() && !outbound.session().isReplicated()) {
             int count = far.unread();
             LOG.warn(
                     "Lost {} queued messages for client {}: they were only in a session storage that was removed",

@@ -134,7 +134,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, thread);
         this.level = level;
         this.backfillServer = new BackfillServer(ownNode, store);
-        this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room, this::requestResend);
+        this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room);
 
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new LoopReplicator[loops.size()];
@@ -575,28 +575,26 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     /** See {@link org.rmqtt.core.peer.PeerItems#onCopies}. */
     public void onCopies(CopiesProto changes, Runnable applied) {
-        AtomicInteger open = new AtomicInteger(1);
-        Runnable settle = () -> {
-            if (open.decrementAndGet() == 0) {
-                applied.run();
-            }
-        };
+        List<Long> waiting = null;
         for (CopyChangeProto change : changes.getChangesList()) {
             if (!store.take(change)) {
-                open.incrementAndGet();
-                store.afterSurrender(change.getInbox(), settle);
+                waiting = waiting == null ? new ArrayList<>() : waiting;
+                waiting.add(change.getInbox());
             }
         }
-        settle.run();
+        if (waiting == null) {
+            applied.run();
+        } else {
+            AtomicInteger open = new AtomicInteger(waiting.size());
+            waiting.forEach(inbox -> store.afterSurrender(inbox, () -> {
+                if (open.decrementAndGet() == 0) {
+                    applied.run();
+                }
+            }));
+        }
         if (changes.getResendTo() != 0) {
             onLoops(loop -> loop.resend(changes.getResendTo()));
         }
-    }
-
-    private void requestResend() {
-        LoopReplicator first = copies[0];
-        store.primaries().stream().filter(node -> node != ownNode).forEach(node -> first.loop()
-                .execute(() -> first.requestResend(node)));
     }
 
     /** The way to what other nodes have of inboxes. */

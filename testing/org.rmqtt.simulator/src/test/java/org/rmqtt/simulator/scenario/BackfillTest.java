@@ -178,6 +178,30 @@ class BackfillTest extends ClusterScenario {
     }
 
     @Test
+    void aPrimaryWhoseJournalReturnsWithoutBackfilledRecordsGivesWayToAReplica() {
+        start(9);
+        cluster.expectDamage();
+        SimNode primary = cluster.node(bystander);
+        NodeRef before = incarnation(bystander);
+        visit(bystander);
+        settle();
+        primary.disk().setFull(true);
+        cluster.scheduler().runFor(5000);
+
+        // the records that the disk has not accepted do not fit in memory either
+        long limit = broker(bystander).memory().limit();
+        broker(bystander).memory().setLimit(1);
+        primary.stopStorage();
+        until("the storage has stopped", primary::isReady);
+        broker(bystander).memory().setLimit(limit);
+        primary.disk().setFull(false);
+        primary.startStorage();
+        until("the node has rejoined", () -> incarnation(bystander) != null && !before.equals(incarnation(bystander)));
+
+        expectAll(follower);
+    }
+
+    @Test
     void aBacklogThatNoNodeHasIsReportedAndNewerMessagesArrive() {
         start(5);
         cluster.expectLoss();
