@@ -52,7 +52,7 @@ final class FaultBudget {
 
     /**
      * A session that begins while the node with the lost disk is the only one up has no other replica. Nothing is acknowledged for it
-     * until it has, but the broker rightly reports that it continues with untrusted records.
+     * until it has, but the broker rightly reports that it continues with untrusted records, or that it has none.
      */
     private void expectSalvages(Command command) {
         if (command instanceof Command.Claim claim && !isDiskRepaired()) {
@@ -109,8 +109,17 @@ final class FaultBudget {
                 || isIntact
                         && node.process() == process
                         && node.isReady()
-                        && node.disk().isHealthy();
+                        && node.disk().isHealthy()
+                        && isTrusted(node);
         return true;
+    }
+
+    /** A disk that has failed while its journal was closed returns without some records. The node then rejoins with a new storage id. */
+    private boolean isTrusted(SimNode node) {
+        return cluster.settings().nodes() == 1
+                || (!node.broker().cluster().replicas().identity().isDamaged()
+                        && cluster.log().state().with(state -> state.nodes().stream()
+                                .anyMatch(up -> up.id() == node.id())));
     }
 
     boolean isDiskRepaired() {

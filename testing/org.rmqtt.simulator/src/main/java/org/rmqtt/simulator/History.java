@@ -259,8 +259,11 @@ final class History {
             if (nextSession != session) {
                 // a new session may get messages that are still on their way to its node
                 session = nextSession;
-                seen.clear();
                 last.clear();
+                // with Session Present it may be the same session, which may repeat a QoS 1 message
+                if (!subscriber.visits().get(next.visit()).isSessionPresent()) {
+                    seen.clear();
+                }
             }
             Publication sent = byText.get(next.text());
             if (sent != null

@@ -1,5 +1,7 @@
 package org.rmqtt.simulator;
 
+import static org.rmqtt.simulator.kernel.Scheduler.NEVER;
+
 import java.util.List;
 import java.util.Optional;
 import org.rmqtt.simulator.Timeline.Event;
@@ -19,7 +21,6 @@ final class SessionCheck {
     Optional<String> violation(SimClient client) {
         List<Visit> visits = client.visits();
         int previous = -1;
-        int first = -1;
         for (int i = 0; i < visits.size(); i++) {
             Visit visit = visits.get(i);
             if (!visit.isAccepted()) {
@@ -28,7 +29,7 @@ final class SessionCheck {
             if (previous >= 0
                     && !visit.isSessionPresent()
                     && isEarly(client, visits.get(previous), visit)
-                    && !mayNotBePersisted(client, visits.get(first))) {
+                    && !mayNotBePersisted(client, visits.get(previous).session())) {
                 return Optional.of("lost session: " + client.id() + " got Session Present 0 on connection " + i);
             }
             if (visit.isSessionPresent()
@@ -36,16 +37,20 @@ final class SessionCheck {
                             || (i > 0 && previous == i - 1 && isLate(client, visits.get(previous), visit)))) {
                 return Optional.of("expired session: " + client.id() + " got Session Present 1 on connection " + i);
             }
-            first = first < 0 || !visit.isSessionPresent() ? i : first;
             previous = i;
         }
         return Optional.empty();
     }
 
     /** On a single node, a session is durable from its first SUBACK. Without one, CONNACK does not wait for the disk. */
-    private boolean mayNotBePersisted(SimClient client, Visit first) {
+    private boolean mayNotBePersisted(SimClient client, int session) {
+        Visit first = client.visits().stream()
+                .filter(visit -> visit.isAccepted() && visit.session() == session)
+                .findFirst()
+                .orElseThrow();
         return timeline.isStandalone()
-                && client.subscriptionHistory().isEmpty()
+                && client.subscriptionHistory().stream()
+                        .noneMatch(period -> period.session() == session && period.subAckMillis() != NEVER)
                 && timeline.has(
                         Event.FAILURE, first.node(), first.startMillis(), timeline.settledAfter(first.connAckMillis()));
     }

@@ -56,9 +56,19 @@ final class WillCheck {
             return false;
         }
         long next = owner.visits().get(index + 1).startMillis();
+        long due = visit.brokerEndMillis() + owner.willDelayMillis() + DELAY_TOLERANCE_MILLIS;
         return owner.willDelayMillis() == 0
-                || (next > visit.brokerEndMillis() + owner.willDelayMillis() + DELAY_TOLERANCE_MILLIS
-                        && timeline.isSteady(visit.brokerEndMillis(), next));
+                || (next > due && timeline.isSteady(visit.brokerEndMillis(), next) && !isOvertaken(owner, index, due));
+    }
+
+    /** A broker that accepts an earlier CONNECT of the client late takes that for a reconnect. */
+    private static boolean isOvertaken(SimClient owner, int index, long dueMillis) {
+        long read = owner.visits().get(index).connectReadMillis();
+        return owner.visits().stream()
+                .limit(index)
+                .anyMatch(earlier -> earlier.handledMillis() >= read
+                        && earlier.handledMillis() <= dueMillis
+                        && !earlier.isAccepted());
     }
 
     /**
@@ -74,14 +84,14 @@ final class WillCheck {
                         Event.FAILURE, visit.node(), visit.startMillis(), timeline.committedAfter(visit.node(), read));
     }
 
-    /** A CONNECT without an answer may be claimed after the client's next one, as long as its node has not seen its end. */
+    /** A CONNECT without an answer may be claimed after the client's next one, as long as its node has neither answered nor closed it. */
     private boolean wasCancelled(SimClient owner, int index) {
         Visit visit = owner.visits().get(index);
         long due = SessionCheck.earliestEnd(timeline, visit) + owner.willDelayMillis();
         return owner.willDelayMillis() > 0
                 && owner.visits().stream()
                         .skip(index + 1L)
-                        .filter(later -> visit.isAccepted() || visit.brokerEndMillis() < later.connAckMillis())
+                        .filter(later -> visit.isAccepted() || visit.handledMillis() < later.connectReadMillis())
                         .anyMatch(later ->
                                 later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
     }

@@ -8,6 +8,8 @@ import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.simulator.world.Coverage;
 
 /** The first 50 seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
@@ -58,6 +60,13 @@ class SimulationTest {
                 Coverage.COMPACTION, Coverage.EVICTION, Coverage.MULTI_PART_MOVE, Coverage.MULTI_PART_CATCH_UP)) {
             assertThat(runsReaching(path, lines)).as(path).isGreaterThan(20);
         }
+    }
+
+    /** Two CONNECTs in reverse order; a new session without a SUBACK; a QoS 1 duplicate after an unanswered CONNECT. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--seed 701257 --skip 0,1,2", "--seed 702269", "--seed 800442"})
+    void theChecksAcceptWhatTheGuaranteesAllow(String arguments) {
+        assertThat(last(simulate(0, arguments.split(" ")))).startsWith("1 runs, 0 failed");
     }
 
     /** The clients of a node that has left its cluster miss messages. */

@@ -114,6 +114,8 @@ public final class SimClient {
         private long connAckMillis = NEVER;
         private long endMillis = NEVER;
         private long brokerEndMillis = NEVER;
+        private long connectReadMillis = NEVER;
+        private long connAckSentMillis = NEVER;
         private long disconnectReadMillis = NEVER;
 
         Visit(long node, long startMillis) {
@@ -169,6 +171,16 @@ public final class SimClient {
         /** When the broker closed it or saw its end, or {@code NEVER}. */
         public long brokerEndMillis() {
             return brokerEndMillis;
+        }
+
+        /** When the broker read the CONNECT, or {@code NEVER}. */
+        public long connectReadMillis() {
+            return connectReadMillis;
+        }
+
+        /** When the broker sent the CONNACK or saw the end of the connection, or {@code NEVER}. */
+        public long handledMillis() {
+            return Math.min(connAckSentMillis, brokerEndMillis);
         }
 
         /** When the broker read a DISCONNECT from it, or {@code NEVER}. */
@@ -307,8 +319,11 @@ public final class SimClient {
             Visit visit = new Visit(node.id(), now());
             visits.add(visit);
             connection.whenEnded(() -> visit.brokerEndMillis = now());
+            connection.whenAnswered(() -> visit.connAckSentMillis = now());
             noteStorage();
-            write(new Connect(version, id, isClean, 0, null, null, will, connectProperties()));
+            write(
+                    new Connect(version, id, isClean, 0, null, null, will, connectProperties()),
+                    () -> visit.connectReadMillis = now());
         }
     }
 

@@ -111,10 +111,12 @@ public final class SimCluster {
     }
 
     private boolean isExpectedSalvage(String line) {
-        return expectedSalvages.stream().anyMatch(id -> line.contains("Session " + id + " may have lost messages"));
+        return expectedSalvages.stream()
+                .map(id -> "Session " + id)
+                .anyMatch(name -> line.contains(name + " may have lost messages") || line.contains(name + " is lost"));
     }
 
-    /** Sets whether a node may report that one session continues with the records of a damaged storage. */
+    /** Sets whether a node may report that one session continues with the records of a damaged storage, or has none. */
     public void expectSalvage(String clientId, boolean isExpected) {
         if (isExpected) {
             expectedSalvages.add(clientId);

@@ -17,6 +17,7 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.simulator.kernel.SimLoop;
@@ -51,6 +52,7 @@ final class SimConnection implements Connection {
     private boolean isPaused;
     private boolean isMoving;
     private boolean isClosed;
+    private Runnable onAnswered = () -> {};
     private Runnable onEnded = () -> {};
 
     private record Incoming(MqttPacket packet, Runnable whenRead) {}
@@ -73,6 +75,11 @@ final class SimConnection implements Connection {
     }
 
     // ---- the client's side
+
+    /** Sets what runs when the broker sends the CONNACK. */
+    void whenAnswered(Runnable action) {
+        onAnswered = action;
+    }
 
     /** Sets what runs when the broker closes the connection, or sees its end. */
     void whenEnded(Runnable action) {
@@ -157,6 +164,9 @@ final class SimConnection implements Connection {
     public void send(MqttPacket packet) {
         assert loop.isInside();
         if (!isClosed) {
+            if (packet instanceof ConnAck) {
+                onAnswered.run();
+            }
             toClient.send(() -> client.onPacket(this, packet));
         }
     }
