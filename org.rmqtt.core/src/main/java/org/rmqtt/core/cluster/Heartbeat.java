@@ -70,7 +70,11 @@ final class Heartbeat {
             cluster.liveness.updatePeerLimit(status, timeout);
             cluster.liveness.dead(status, timeout).forEach(this::declareDown);
             boolean hasPeers = !cluster.hub.peers().isEmpty();
-            cluster.replicas().identity().setHasPeers(hasPeers);
+            if (hasPeers || !status.members().isEmpty()) {
+                // a member that is down may have the intact replicas
+                boolean hasOtherMember = status.members().stream().anyMatch(each -> each.nodeId() != member.id());
+                cluster.replicas().identity().setHasPeers(hasPeers || hasOtherMember);
+            }
             if (hasPeers && cluster.replicas().identity().isDamaged()) {
                 LOG.error("The session storage is damaged; this node fails its sessions over to their other"
                         + " replicas and rejoins");

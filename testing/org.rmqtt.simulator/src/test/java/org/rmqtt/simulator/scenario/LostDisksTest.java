@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
@@ -167,6 +168,36 @@ class LostDisksTest extends ClusterScenario {
             expect(subscriber, texts);
             assertThat(total("session.salvaged")).isZero();
         }
+    }
+
+    @Test
+    void aDamagedNodeWaitsForAnIntactReplicaThatIsDown() {
+        create(1, new SimCluster.Settings(3, Duration.ofSeconds(2), 256 << 10, 256 << 20));
+        cluster.log().limitVoters(1);
+        cluster.start();
+        subscriber = persistent("subscriber", 1);
+        subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
+        subscriber.disconnect();
+        publisher = clean("publisher", 1);
+        String[] texts = IntStream.range(0, 100).mapToObj(i -> "m" + i + ".").toArray(String[]::new);
+        for (String text : texts) {
+            publisher.publish(new SimClient.Published("t", text, QoS.AT_LEAST_ONCE, false, 3900));
+        }
+        until("all are acknowledged", publisher::isQuiet);
+        cluster.node(2).kill();
+        cluster.node(3).kill();
+        until("both are declared down", () -> incarnation(2) == null && incarnation(3) == null);
+        settle();
+        cluster.expectDamage();
+        cluster.node(1).disk().flipInside("m60.");
+
+        connect(subscriber, 1);
+        settle();
+        cluster.start();
+        until("the damaged node has given the session up", () -> !subscriber.isConnected());
+        connect(subscriber, 2);
+
+        until("all have arrived", () -> Arrays.stream(texts).allMatch(subscriber::hasReceived));
     }
 
     @ParameterizedTest
