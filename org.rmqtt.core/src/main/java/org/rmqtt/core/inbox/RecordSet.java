@@ -166,7 +166,6 @@ public final class RecordSet {
                 writeMark();
             }
         }
-        reportLoss();
     }
 
     void writeMark() {
@@ -414,11 +413,19 @@ public final class RecordSet {
         return journal == node.current() && !hasLostRecords;
     }
 
-    /** An incomplete set reports only when it gets an owner: until then nobody relies on it. */
-    private void reportLoss() {
-        if (hasLostRecords && owner != null) {
+    /** Whether records have been lost with a journal, and that has not been reported as damage. */
+    public boolean hasLostRecords() {
+        return hasLostRecords;
+    }
+
+    /**
+     * {@linkplain #attach Attaches} a set that a session or another node is about to rely on. If it has lost records, the storage counts
+     * as damaged from now on. A follower's set does not get here if its primary replaces it first.
+     */
+    public void attachAsSource() {
+        if (attach() != null && hasLostRecords) {
             hasLostRecords = false;
-            if (owner.inbox() != 0) {
+            if (owner != null && owner.inbox() != 0) {
                 journal.reportIncompleteReplica();
             }
         }
@@ -452,7 +459,6 @@ public final class RecordSet {
                 survivors.accept(payload.number());
             }
         });
-        reportLoss();
     }
 
     private void forgetLocation(RecordRef record) {
@@ -469,10 +475,9 @@ public final class RecordSet {
             mark = 0;
             needsRewrite = true;
             rename();
-            table.forEach(this::forgetLocation);
-            reportLoss();
             // session numbers mean something else in another journal; the session assigns its new one
             owner = owner != null && owner.session() != 0 ? null : owner;
+            table.forEach(this::forgetLocation);
         }
         if (current != null && needsRewrite) {
             needsRewrite = false;

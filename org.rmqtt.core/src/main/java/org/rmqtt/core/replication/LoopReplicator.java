@@ -248,7 +248,13 @@ public final class LoopReplicator {
         all.forEach(inbox -> inbox.renew(target));
     }
 
-    /** A follower of an earlier release has lost records, and receives all its replicas again. */
+    /** Asks a primary to send this node's replicas again. */
+    public void requestResend(long primary) {
+        assert loop.isInside();
+        link.send(primary, CopiesProto.newBuilder().setResendTo(link.own()).build(), 0, applied -> {});
+    }
+
+    /** A follower has lost records, and receives all its replicas again. */
     public void resend(long target) {
         assert loop.isInside();
         all.forEach(inbox -> inbox.resend(target));

@@ -25,17 +25,20 @@ public final class ReplicaJournal {
     private final Environment env;
     private final ReplicaStore store;
     private final LongSupplier room;
+    private final Runnable requestResend;
     private final StorageIdentity identity;
 
     /**
      * For an empty store.
      *
      * @param room how many bytes of memory are free for replicas while there is no journal; any thread
+     * @param requestResend asks the primaries to send their replicas again
      */
-    public ReplicaJournal(Environment env, ReplicaStore store, LongSupplier room) {
+    public ReplicaJournal(Environment env, ReplicaStore store, LongSupplier room, Runnable requestResend) {
         this.env = env;
         this.store = store;
         this.room = room;
+        this.requestResend = requestResend;
         this.identity = new StorageIdentity(env);
     }
 
@@ -66,11 +69,18 @@ public final class ReplicaJournal {
 
     /** The node uses a journal: writes the replicas that are in memory to it. */
     public void attach() {
+        boolean[] hasLost = new boolean[1];
         store.relocateAll(records -> {
             if (records.attach() != null) {
                 records.evictAll();
             }
+            hasLost[0] |= records.hasLostRecords();
         });
+        if (hasLost[0]) {
+            LOG.warn(
+                    "The journal has lost replicas of other nodes' sessions; requesting them again from their primaries");
+            requestResend.run();
+        }
     }
 
     /** The journal is about to go. Blocks until as many replicas are in memory as fit; the others return with the journal. */

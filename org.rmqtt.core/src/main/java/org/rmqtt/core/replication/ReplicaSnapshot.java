@@ -78,6 +78,7 @@ public final class ReplicaSnapshot {
 
     /** Reads the next portion. */
     public void next(Taker taker) {
+        access(RecordSet::attachAsSource);
         if (backlog == null) {
             findBacklog(taker);
             return;

@@ -6,11 +6,13 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.inbox.Owner;
@@ -86,6 +88,15 @@ public final class ReplicaStore {
     /** How many inboxes there are. */
     public int size() {
         return places.size();
+    }
+
+    /** The nodes that own the sessions of which this node has a replica. */
+    public Set<Long> primaries() {
+        return held().stream()
+                .map(held -> held.clientId == null ? null : clients.apply(held.clientId))
+                .filter(Objects::nonNull)
+                .map(client -> client.owner().id())
+                .collect(Collectors.toSet());
     }
 
     // ---- what a primary tells

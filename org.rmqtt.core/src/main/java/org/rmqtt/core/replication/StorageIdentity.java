@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * Says whether this node's storage still has everything that the node has confirmed as a replica. Thread-safe.
  *
  * <p>The storage has a random <em>number</em>; a node that joins with another one is removed from all replica sets. It takes a new
- * number when its journal reports damage or returns without records of a replica, when the last process went on without the journal, or when it is behind its own
+ * number when its journal reports damage or lacks records of a replica that is needed, when the last process went on without the journal, or when it is behind its own
  * <em>version</em>. That version rises about once a second while the content changes. Other nodes persist it as witnesses, which is
  * how a directory that was restored from a snapshot is recognised.
  */

@@ -134,7 +134,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, thread);
         this.level = level;
         this.backfillServer = new BackfillServer(ownNode, store);
-        this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room);
+        this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room, this::requestResend);
 
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new LoopReplicator[loops.size()];
@@ -595,6 +595,12 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (changes.getResendTo() != 0) {
             onLoops(loop -> loop.resend(changes.getResendTo()));
         }
+    }
+
+    private void requestResend() {
+        LoopReplicator first = copies[0];
+        store.primaries().stream().filter(node -> node != ownNode).forEach(node -> first.loop()
+                .execute(() -> first.requestResend(node)));
     }
 
     /** The way to what other nodes have of inboxes. */

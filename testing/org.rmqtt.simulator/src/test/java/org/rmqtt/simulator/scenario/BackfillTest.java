@@ -202,6 +202,35 @@ class BackfillTest extends ClusterScenario {
     }
 
     @Test
+    void aFollowerThatHasLostRecordsDoesNotReplaceAPrimaryThatIsDown() {
+        start(10);
+        cluster.expectDamage();
+        SimNode lossy = cluster.node(follower);
+        // no node can take its place, so it confirms the message when its storage has stopped
+        publisher = clean("local", 1);
+        cluster.node(bystander).kill();
+        lossy.disk().setFull(true);
+        published.add("unwritten.");
+        publisher.publish("t", "unwritten.", QoS.EXACTLY_ONCE);
+        cluster.scheduler().runFor(200);
+        long limit = broker(follower).memory().limit();
+        broker(follower).memory().setLimit(1);
+        lossy.stopStorage();
+        until("the storage has stopped", lossy::isReady);
+        until("the message is acknowledged", publisher::isQuiet);
+        assertThat(place().copies()).contains(follower);
+        cluster.node(1).kill();
+        broker(follower).memory().setLimit(limit);
+        lossy.disk().setFull(false);
+        lossy.startStorage();
+        cluster.node(bystander).start();
+        cluster.scheduler().runFor(20_000);
+
+        cluster.start();
+        expectAll(bystander);
+    }
+
+    @Test
     void aBacklogThatNoNodeHasIsReportedAndNewerMessagesArrive() {
         start(5);
         cluster.expectLoss();
