@@ -96,7 +96,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         this.standalone = new StandaloneLog(this);
         this.replica = new StateReplica(env);
         this.hub = new PeerHub(parts.routing(), parts.nodeDelivery(), parts.loops(), parts.counters());
-        hub.followState(replica::applied);
+        hub.followState(replica::applied, replica::isRewound);
         this.rejoinBarrier = new RejoinBarrier(hub);
         this.liveness = new Liveness(parts.nodeId(), hub);
         this.retainedSync =
@@ -198,6 +198,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 tellMoves));
         inboxes.follow(state, ref);
         hub.join(ref, state.nodes());
+        replica.joined();
         inboxes.joined();
         liveness.restart();
         // wills go to all nodes, so not before the loops know the way there

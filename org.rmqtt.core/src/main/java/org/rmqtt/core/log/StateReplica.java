@@ -67,6 +67,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private final List<Answer> answers = new ArrayList<>();
     private long aheadSaid;
     private volatile long applied;
+    private volatile boolean isRewound;
     private volatile long committedNanos;
     private volatile BrokerState state = new BrokerState(NOBODY);
     private StateObserver observer = NOBODY;
@@ -284,6 +285,7 @@ public final class StateReplica implements StateMachine, StateLog {
         synchronized (lock) {
             bookmark.set("");
             BrokerState before = state;
+            isRewound |= restored.appliedIndex() < applied;
             state = restored;
             applied = restored.appliedIndex();
             Arrays.fill(digests, 0);
@@ -339,6 +341,7 @@ public final class StateReplica implements StateMachine, StateLog {
         synchronized (lock) {
             bookmark.set("");
             BrokerState before = state;
+            isRewound |= applied > 0;
             state = new BrokerState(observer);
             applied = 0;
             Arrays.fill(digests, 0);
@@ -346,6 +349,16 @@ public final class StateReplica implements StateMachine, StateLog {
                 watcher.replaced(before, state);
             }
         }
+    }
+
+    /** Whether the state has gone back to an earlier index since this node last {@link #joined}; any thread. */
+    public boolean isRewound() {
+        return isRewound;
+    }
+
+    /** This node has a new incarnation in the current state; call it inside {@link #with}. */
+    public void joined() {
+        isRewound = false;
     }
 
     /** A node that has left its cluster begins with what the disk has, which an operator may have changed. */

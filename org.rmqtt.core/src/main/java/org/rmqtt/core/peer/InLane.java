@@ -148,7 +148,7 @@ final class InLane {
 
     /** Takes in what this node is ready for. */
     void proceed() {
-        while (!waiting.isEmpty()) {
+        while (!waiting.isEmpty() && !hub.isSuspended(lane)) {
             Frame frame = waiting.peek();
             if (hub.applied() < frame.needed) {
                 hub.whenApplied(frame.needed, loop.loop(), this::proceed);

@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -81,6 +82,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     private volatile Detours network;
     private volatile PeerItems items;
     private volatile LongSupplier stateIndex = () -> 0;
+    private volatile BooleanSupplier isStateRewound = () -> false;
     private volatile Function<Message, RetainedProto> retainer;
     private volatile NodeRef own = new NodeRef(0, 0);
     private final StateObserver early = new Early();
@@ -137,8 +139,17 @@ public final class PeerHub implements PeerListener, StateObserver {
      * Sets who knows the index of the shared state. In a node that was declared down that is ahead of the routing table, and it decides
      * which changes of replicas the node ignores.
      */
-    public void followState(LongSupplier index) {
+    public void followState(LongSupplier index, BooleanSupplier isRewound) {
         stateIndex = index;
+        isStateRewound = isRewound;
+    }
+
+    /**
+     * Whether a lane neither accepts nor acknowledges anything until this node has joined again. A state that replays the log does not
+     * know the current terms, so this node would confirm changes of replicas that it has ignored.
+     */
+    boolean isSuspended(int lane) {
+        return lane >= CONTENT_LANES && isStateRewound.getAsBoolean();
     }
 
     /** Ends the ticks. */
@@ -500,6 +511,9 @@ public final class PeerHub implements PeerListener, StateObserver {
         NodeRef to = known.get(nodeId);
         if (to == null || to.incarnation() != itsIncarnation) {
             return true;
+        }
+        if (isSuspended(lane)) {
+            return false;
         }
         Detours current = network;
         // a client that has just gone may have been left out: the other node is to know of that before it counts this

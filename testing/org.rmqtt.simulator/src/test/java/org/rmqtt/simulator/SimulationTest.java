@@ -62,9 +62,9 @@ class SimulationTest {
         }
     }
 
-    /** Two CONNECTs in reverse order; a new session without a SUBACK; a QoS 1 duplicate after an unanswered CONNECT. */
+    /** Two CONNECTs in reverse order; a new session without a SUBACK; a QoS 1 duplicate after an unanswered CONNECT; a late fsync. */
     @ParameterizedTest
-    @ValueSource(strings = {"--seed 701257 --skip 0,1,2", "--seed 702269", "--seed 800442"})
+    @ValueSource(strings = {"--seed 701257 --skip 0,1,2", "--seed 702269", "--seed 800442", "--seed 1202954"})
     void theChecksAcceptWhatTheGuaranteesAllow(String arguments) {
         assertThat(last(simulate(0, arguments.split(" ")))).startsWith("1 runs, 0 failed");
     }

@@ -40,6 +40,10 @@ public final class SimDisk {
     private int directoryCallsUntilDeath;
     private Runnable death = () -> {};
     private long syncingUntil;
+
+    /** When the last slow fsync returns, which may be after the fault has ended. */
+    private long slowUntil;
+
     private Consumer<byte[]> onDurable = bytes -> {};
 
     /** A write, or a truncation if there are no bytes. */
@@ -125,7 +129,7 @@ public final class SimDisk {
 
     /** Whether it is neither slow, full nor failing. */
     public boolean isHealthy() {
-        return slowMillis == 0 && !isFull && syncFailurePercent == 0;
+        return slowMillis == 0 && scheduler.now() >= slowUntil && !isFull && syncFailurePercent == 0;
     }
 
     /** Sets who sees the bytes of each write when they and the name of their file have become durable. */
@@ -158,6 +162,7 @@ public final class SimDisk {
         long nanos = 1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
         long done = scheduler.block(nanos);
         syncingUntil = Math.max(syncingUntil, done);
+        slowUntil = slowMillis == 0 ? slowUntil : syncingUntil;
         if (done < 0) {
             finishRunningSyncs();
         }

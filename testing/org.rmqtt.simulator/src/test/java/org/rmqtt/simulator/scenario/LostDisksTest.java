@@ -171,6 +171,23 @@ class LostDisksTest extends ClusterScenario {
     }
 
     @Test
+    void aFollowerThatReplaysItsLogConfirmsNothing() {
+        start(1, new SimCluster.Settings(3, Duration.ofSeconds(60), 64 << 20, 256 << 20));
+        long follower = follower();
+        SimClient local = clean("local", 1);
+        cluster.node(bystander()).kill();
+        // its state stays empty, and it cannot rejoin
+        cluster.log().setHeld(follower, true);
+        cluster.node(follower).applier().setStalled(true);
+        broker(follower).cluster().stateMachine().reset();
+
+        local.publish("t", "one", QoS.AT_LEAST_ONCE);
+        settle();
+
+        assertThat(local.acknowledged()).isEmpty();
+    }
+
+    @Test
     void aDamagedNodeWaitsForAnIntactReplicaThatIsDown() {
         create(1, new SimCluster.Settings(3, Duration.ofSeconds(2), 256 << 10, 256 << 20));
         cluster.log().limitVoters(1);
