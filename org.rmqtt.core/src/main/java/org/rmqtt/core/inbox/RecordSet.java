@@ -387,7 +387,7 @@ public final class RecordSet {
     boolean evict(long number) {
         attach();
         RecordRef record = table.get(number);
-        boolean isStored = record != null && record.location() != 0 && journal == node.latest();
+        boolean isStored = record != null && record.location() != 0 && node.retains(journal);
         if (isStored) {
             table.replace(record.withContent(null));
         }
@@ -413,11 +413,22 @@ public final class RecordSet {
         return journal == node.current() && !hasLostRecords;
     }
 
-    /** Whether records have been lost with a journal since the last call. */
-    public boolean takeLoss() {
-        boolean lost = hasLostRecords;
-        hasLostRecords = false;
-        return lost;
+    /** Whether records have been lost with a journal, and that has not been reported as damage. */
+    public boolean hasLostRecords() {
+        return hasLostRecords;
+    }
+
+    /**
+     * {@linkplain #attach Attaches} a set that a session or another node is about to rely on. If it has lost records, the storage counts
+     * as damaged from now on. A follower's set does not get here if its primary replaces it first.
+     */
+    public void attachAsSource() {
+        if (attach() != null && hasLostRecords) {
+            hasLostRecords = false;
+            if (owner != null && owner.inbox() != 0) {
+                journal.reportIncompleteReplica();
+            }
+        }
     }
 
     /**
@@ -451,7 +462,7 @@ public final class RecordSet {
     }
 
     private void forgetLocation(RecordRef record) {
-        hasLostRecords |= record.content() == null && record.kind() != RecordKind.ABSENT;
+        hasLostRecords |= record.content() == null && record.location() != 0;
         table.replace(new RecordRef(record.number(), 0, null, record.content(), record.kind()));
     }
 

@@ -74,7 +74,7 @@ public final class ReplicaJournal {
             if (records.attach() != null) {
                 records.evictAll();
             }
-            hasLost[0] |= records.takeLoss();
+            hasLost[0] |= records.hasLostRecords();
         });
         if (hasLost[0]) {
             LOG.warn(

@@ -575,19 +575,23 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     /** See {@link org.rmqtt.core.peer.PeerItems#onCopies}. */
     public void onCopies(CopiesProto changes, Runnable applied) {
-        AtomicInteger open = new AtomicInteger(1);
-        Runnable settle = () -> {
-            if (open.decrementAndGet() == 0) {
-                applied.run();
-            }
-        };
+        List<Long> waiting = null;
         for (CopyChangeProto change : changes.getChangesList()) {
             if (!store.take(change)) {
-                open.incrementAndGet();
-                store.afterSurrender(change.getInbox(), settle);
+                waiting = waiting == null ? new ArrayList<>() : waiting;
+                waiting.add(change.getInbox());
             }
         }
-        settle.run();
+        if (waiting == null) {
+            applied.run();
+        } else {
+            AtomicInteger open = new AtomicInteger(waiting.size());
+            waiting.forEach(inbox -> store.afterSurrender(inbox, () -> {
+                if (open.decrementAndGet() == 0) {
+                    applied.run();
+                }
+            }));
+        }
         if (changes.getResendTo() != 0) {
             onLoops(loop -> loop.resend(changes.getResendTo()));
         }

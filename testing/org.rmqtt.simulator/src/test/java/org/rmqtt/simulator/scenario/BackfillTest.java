@@ -178,6 +178,59 @@ class BackfillTest extends ClusterScenario {
     }
 
     @Test
+    void aPrimaryWhoseJournalReturnsWithoutBackfilledRecordsGivesWayToAReplica() {
+        start(9);
+        cluster.expectDamage();
+        SimNode primary = cluster.node(bystander);
+        NodeRef before = incarnation(bystander);
+        visit(bystander);
+        settle();
+        primary.disk().setFull(true);
+        cluster.scheduler().runFor(5000);
+
+        // the records that the disk has not accepted do not fit in memory either
+        long limit = broker(bystander).memory().limit();
+        broker(bystander).memory().setLimit(1);
+        primary.stopStorage();
+        until("the storage has stopped", primary::isReady);
+        broker(bystander).memory().setLimit(limit);
+        primary.disk().setFull(false);
+        primary.startStorage();
+        until("the node has rejoined", () -> incarnation(bystander) != null && !before.equals(incarnation(bystander)));
+
+        expectAll(follower);
+    }
+
+    @Test
+    void aFollowerThatHasLostRecordsDoesNotReplaceAPrimaryThatIsDown() {
+        start(10);
+        cluster.expectDamage();
+        SimNode lossy = cluster.node(follower);
+        // no node can take its place, so it confirms the message when its storage has stopped
+        publisher = clean("local", 1);
+        cluster.node(bystander).kill();
+        lossy.disk().setFull(true);
+        published.add("unwritten.");
+        publisher.publish("t", "unwritten.", QoS.EXACTLY_ONCE);
+        cluster.scheduler().runFor(200);
+        long limit = broker(follower).memory().limit();
+        broker(follower).memory().setLimit(1);
+        lossy.stopStorage();
+        until("the storage has stopped", lossy::isReady);
+        until("the message is acknowledged", publisher::isQuiet);
+        assertThat(place().copies()).contains(follower);
+        cluster.node(1).kill();
+        broker(follower).memory().setLimit(limit);
+        lossy.disk().setFull(false);
+        lossy.startStorage();
+        cluster.node(bystander).start();
+        cluster.scheduler().runFor(20_000);
+
+        cluster.start();
+        expectAll(bystander);
+    }
+
+    @Test
     void aBacklogThatNoNodeHasIsReportedAndNewerMessagesArrive() {
         start(5);
         cluster.expectLoss();
