@@ -1,6 +1,5 @@
 package org.rmqtt.expression;
 
-import com.google.re2j.Pattern;
 import com.google.re2j.PatternSyntaxException;
 import dev.cel.common.CelAbstractSyntaxTree;
 import dev.cel.common.CelIssue;
@@ -22,7 +21,11 @@ import java.util.Optional;
 public final class Expression {
     private static final int MAX_ITEMS = 10_000;
 
+    /** The library quotes the arguments of a failed function, which may be the whole payload. */
+    private static final int MAX_REASON_LENGTH = 300;
+
     private final CelRuntime.Program program;
+    private final CostModel costs;
     private final CelKind type;
 
     /** Compiles an expression over a message. */
@@ -34,15 +37,13 @@ public final class Expression {
     public Expression(String source, boolean hasItem) {
         try {
             CelAbstractSyntaxTree tree = Language.CEL.compile(source).getAst();
-            CelNavigableAst.fromAst(tree)
-                    .getRoot()
-                    .allNodes()
-                    .map(CelNavigableExpr::expr)
-                    .filter(node -> node.getKind() == CelExpr.ExprKind.Kind.CALL)
-                    .forEach(node -> check(node.call()));
+            List<CelNavigableExpr> nodes =
+                    CelNavigableAst.fromAst(tree).getRoot().allNodes().toList();
+            nodes.forEach(node -> checkZone(node.expr().callOrDefault()));
             if (!hasItem) {
-                CelNavigableAst.fromAst(tree).getRoot().allNodes().forEach(Expression::checkNotItem);
+                nodes.forEach(Expression::checkNotItem);
             }
+            costs = new CostModel(nodes.stream().map(CelNavigableExpr::expr).toList());
             type = tree.getResultType().kind();
             program = Language.CEL.createProgram(tree);
         } catch (CelValidationException e) {
@@ -100,24 +101,9 @@ public final class Expression {
         return new IllegalArgumentException("a condition must yield true or false");
     }
 
-    /** One call of these functions would cost the square of a payload's size if the payload supplied both arguments. */
-    private static void check(CelExpr.CelCall call) {
-        List<CelExpr> literals =
-                switch (call.function()) {
-                    case "replace", "join", "split" -> call.args();
-                    case "matches" ->
-                        call.args().subList(call.args().size() - 1, call.args().size());
-                    case "format" -> call.target().stream().toList();
-                    default -> List.of();
-                };
-        if (literals.stream().anyMatch(argument -> argument.getKind() != CelExpr.ExprKind.Kind.CONSTANT)) {
-            throw new IllegalArgumentException("the pattern of " + call.function() + "() must be a literal");
-        }
+    private static void checkZone(CelExpr.CelCall call) {
         if (call.function().equals("time") && call.args().get(1).getKind() == CelExpr.ExprKind.Kind.CONSTANT) {
             TimeParser.zone(call.args().get(1).constant().stringValue());
-        }
-        if (call.function().equals("matches")) {
-            Pattern.compile(literals.get(0).constant().stringValue());
         }
     }
 
@@ -163,26 +149,31 @@ public final class Expression {
     }
 
     private Object run(Variables variables, Budget budget) {
+        variables.meter().chargeTo(budget);
         try {
-            Object result = program.trace(variables::find, budget);
+            Object result = program.trace(variables::find, costs.listener(budget));
             budget.check();
             return result;
         } catch (CelEvaluationException e) {
             budget.check();
-            throw new IllegalArgumentException(reason(e));
+            String reason = reason(e);
+            throw new IllegalArgumentException(
+                    reason.length() > MAX_REASON_LENGTH ? reason.substring(0, MAX_REASON_LENGTH) + "..." : reason);
+        } finally {
+            variables.meter().chargeTo(null);
         }
     }
 
     private static String reason(CelEvaluationException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause.getClass() == IllegalArgumentException.class && cause.getCause() == null) {
-                return cause.getMessage();
+                return String.valueOf(cause.getMessage());
             }
         }
         return failure.getMessage()
                 .replaceFirst("^evaluation error[^:]*(:\\d+)?: ", "")
                 .replaceFirst(
                         "(?s)No matching overload for function '_?(.*?)_?'.*",
-                        "wrong type of value for $1; convert it, as with double()");
+                        "wrong type of value for $1; convert it with double(), int() or string()");
     }
 }

@@ -7,6 +7,7 @@ import dev.cel.checker.CelStandardDeclarations;
 import dev.cel.common.CelFunctionDecl;
 import dev.cel.common.CelOptions;
 import dev.cel.common.CelOverloadDecl;
+import dev.cel.common.types.CelType;
 import dev.cel.common.types.ListType;
 import dev.cel.common.types.MapType;
 import dev.cel.common.types.SimpleType;
@@ -46,11 +47,7 @@ final class Language {
                         CelExtensions.strings(),
                         CelExtensions.math(),
                         CelExtensions.encoders(options))
-                .addRuntimeLibraries(
-                        CelExtensions.optional(),
-                        CelExtensions.strings(),
-                        CelExtensions.math(),
-                        CelExtensions.encoders(options))
+                .addRuntimeLibraries(CelExtensions.optional(), CelExtensions.math(), CelExtensions.encoders(options))
                 .addVar("topic", SimpleType.STRING)
                 .addVar("levels", ListType.create(SimpleType.STRING))
                 .addVar("payload", SimpleType.DYN)
@@ -65,14 +62,17 @@ final class Language {
                 .addVar(Variables.ITEM, SimpleType.DYN)
                 .addVar(Variables.KEY, SimpleType.DYN);
         time(cel);
+        Overrides.addTo(cel);
         mixed(cel, "_+_", "add", (a, b) -> a + b);
         mixed(cel, "_-_", "subtract", (a, b) -> a - b);
         mixed(cel, "_*_", "multiply", (a, b) -> a * b);
         mixed(cel, "_/_", "divide", (a, b) -> a / b);
+        modulo(cel);
         // the library's comparisons of a double with an integer rank NaN above every number
         cel.setStandardFunctions(CelStandardFunctions.newBuilder()
                 .filterFunctions((function, overload) ->
-                        !overload.toString().matches("(LESS|GREATER)(_EQUALS)?_(DOUBLE_INT64|INT64_DOUBLE)"))
+                        !overload.toString().matches("(LESS|GREATER)(_EQUALS)?_(DOUBLE_INT64|INT64_DOUBLE)")
+                                && !Overrides.replaces(overload.toString()))
                 .build());
         bind(cel, "_<_", "less", (a, b) -> a < b);
         bind(cel, "_<=_", "less_equals", (a, b) -> a <= b);
@@ -112,6 +112,21 @@ final class Language {
                 CelOverloadDecl.newGlobalOverload(
                         name + "_int64_double", SimpleType.DOUBLE, SimpleType.INT, SimpleType.DOUBLE)));
         bind(cel, operator, name, function);
+    }
+
+    /** Plain CEL has no remainder of doubles. That of a number with more digits than a double is computed from all of them. */
+    private static void modulo(CelBuilder cel) {
+        CelType real = SimpleType.DOUBLE;
+        cel.addFunctionDeclarations(CelFunctionDecl.newFunctionDeclaration(
+                        "_%_",
+                        CelOverloadDecl.newGlobalOverload("modulo_double_int64", real, real, SimpleType.INT),
+                        CelOverloadDecl.newGlobalOverload("modulo_int64_double", real, SimpleType.INT, real),
+                        CelOverloadDecl.newGlobalOverload("modulo_double", real, real, real)))
+                .addFunctionBindings(CelFunctionBinding.fromOverloads(
+                        "_%_",
+                        CelFunctionBinding.from("modulo_double_int64", Double.class, Long.class, Numbers::remainder),
+                        CelFunctionBinding.from("modulo_int64_double", Long.class, Double.class, Numbers::remainder),
+                        CelFunctionBinding.from("modulo_double", Double.class, Double.class, Numbers::remainder)));
     }
 
     private static void bind(

@@ -18,7 +18,6 @@ import java.util.Optional;
  */
 public final class Values {
     private static final int MAX_JSON_LENGTH = 16 << 20;
-    private static final double MAX_EXACT_DOUBLE = 1L << 53;
 
     /**
      * A list or a map.
@@ -55,8 +54,8 @@ public final class Values {
 
     /** A result that is not null, as a string. A whole number has no fraction, and bytes are in Base64. */
     public static String text(Object value) {
-        if (value instanceof Double number && number == Math.rint(number) && Math.abs(number) <= MAX_EXACT_DOUBLE) {
-            return Long.toString(number.longValue());
+        if (value instanceof Double number) {
+            return Numbers.text(number);
         }
         if (value instanceof byte[] bytes) {
             return Base64.getEncoder().encodeToString(bytes);

@@ -2,6 +2,8 @@ package org.rmqtt.expression;
 
 import dev.cel.common.values.CelByteString;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -17,6 +19,7 @@ public final class Variables {
     static final String RECEIVED = "@received";
 
     private final Function<String, Object> source;
+    private final Meter meter;
     private final Map<String, Object> known = new HashMap<>();
 
     /** Shared by all items of one message; null outside of an item. */
@@ -25,11 +28,13 @@ public final class Variables {
     /** The function supplies all variables except {@code payload}, {@code text} and {@code bytes}, and null for an unknown name. */
     public Variables(byte[] payload, Function<String, Object> metadata) {
         source = name -> compute(name, payload, metadata);
+        meter = new Meter();
         budget = null;
     }
 
     private Variables(Variables outer, Map<String, Object> own, Budget budget) {
         source = name -> outer.find(name).orElse(null);
+        meter = outer.meter;
         known.putAll(own);
         this.budget = budget;
     }
@@ -41,6 +46,10 @@ public final class Variables {
 
     Variables withItem(Object key, Object item, Budget shared) {
         return new Variables(this, Map.of(KEY, key, ITEM, item), shared);
+    }
+
+    Meter meter() {
+        return meter;
     }
 
     Budget budget() {
@@ -69,10 +78,19 @@ public final class Variables {
             case "text" ->
                 Values.decode(payload)
                         .orElseThrow(() -> new IllegalArgumentException("the payload is not valid UTF-8"));
-            case "payload" -> PayloadParser.parse((String) find("text").orElseThrow());
+            case "payload" -> PayloadParser.parse((String) find("text").orElseThrow(), meter);
             case ZONE -> "";
             case RECEIVED -> metadata.apply("timestamp");
-            default -> metadata.apply(name);
+            default -> metered(metadata.apply(name));
         };
+    }
+
+    private Object metered(Object value) {
+        if (value instanceof Map<?, ?> map) {
+            Map<String, Object> entries = new LinkedHashMap<>();
+            map.forEach((key, entry) -> entries.put((String) key, entry));
+            return new PayloadMap(entries, meter);
+        }
+        return value instanceof List<?> list ? new PayloadList(list, meter) : value;
     }
 }

@@ -37,6 +37,9 @@ class ExpressionTest {
         payload.v; {"v": -Infinity}; null
         payload.v; {"v": 9007199254740993}; 9007199254740993
         payload.?v; {}; null
+        [type(payload) == map, type(payload.a) == list, payload == {'a': [1]}, 'a' in payload, 1 in payload.a]; {"a": [1]}; [true,true,true,true,true]
+        [payload.map(k, k), payload.a + payload.a, payload.?a[?0], payload[?'b'], optional.ofNonZeroValue(payload.e)]; {"a": [1], "e": []}; [["a","e"],[1,1],1,null,null]
+        ['%s'.format([payload]), payload.a.join('-'), payload.a == payload.b]; {"a": ["x"], "b": ["x"]}; ["{a: [x], b: [x]}","x",true]
         payload.v == null; {"v": null}; true
         has(payload.v) && payload.v > 30; {}; false
         payload.a[1].map(x, x * 2); {"a": [[], [1, 2]]}; [2,4]
