@@ -202,4 +202,10 @@ class MqttLinksIT {
             far.set(IN, "");
         }
     }
+
+    @Test
+    void aNewerRemoteValueReplacesALocalOneSoonAfterConnecting() throws Exception {
+        near.set(OUT, bridge("race", at(far) + "; mqtt_ver = 'v5'; topics = ['race/# both 1']"));
+        RetainedRace.newerRemoteChangesWin(near.port(), far.port(), "race/");
+    }
 }

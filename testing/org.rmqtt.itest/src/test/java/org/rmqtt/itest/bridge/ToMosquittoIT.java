@@ -136,4 +136,10 @@ keyfile node.key
             assertThat(there.nextText()).isEqualTo("gone=bye");
         }
     }
+
+    @Test
+    void aNewerRemoteValueReplacesALocalOneSoonAfterConnecting() throws Exception {
+        broker.set(egress, bridge("race", "topics = ['race/# both 1']"));
+        RetainedRace.newerRemoteChangesWin(broker.port(), port, "race/");
+    }
 }

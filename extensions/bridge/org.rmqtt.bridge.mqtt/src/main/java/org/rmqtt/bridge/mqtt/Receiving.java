@@ -52,6 +52,7 @@ final class Receiving {
     private final Map<Integer, String> removed = new ConcurrentHashMap<>();
 
     private final TwoWayRetained retained;
+    private final RetainedFetches fetches = new RetainedFetches();
     private final LoopGuard loops;
     private volatile String trouble = "";
 
@@ -60,11 +61,11 @@ final class Receiving {
     private final Deque<Answers> waiting = new ArrayDeque<>();
     private List<MqttMessage> answers = new ArrayList<>();
     private CompletableFuture<Void> subscribed;
-    private Channel channel;
+    private volatile Channel channel;
     private String server;
     private Inlet inlet;
-    private boolean hasIds;
-    private boolean hasOptions;
+    private volatile boolean hasIds;
+    private volatile boolean hasOptions;
     private boolean hasSubAck;
     private boolean isEnding;
     private int asked;
@@ -113,6 +114,7 @@ final class Receiving {
 
     void unsubscribed(int packetId) {
         removed.remove(packetId);
+        fetches.unsubscribed(packetId);
     }
 
     /** Any thread. */
@@ -139,6 +141,7 @@ final class Receiving {
             beginSession();
             removed.clear();
         }
+        fetches.connected(channel, ack.isSessionPresent());
         asked = unsubscribed.size();
         subscribed = asked == 0 ? CompletableFuture.completedFuture(null) : new CompletableFuture<>();
         unsubscribed.keySet().forEach(this::subscribe);
@@ -151,6 +154,17 @@ final class Receiving {
 
     private void subscribe(int packetId) {
         InRule rule = unsubscribed.get(packetId);
+        subscribe(packetId, rule, rule.filter().text(), settings.flag("sync_retained"));
+    }
+
+    /** Asks for the retained message of one topic; returns false if it cannot yet. Any thread. */
+    private boolean fetch(InRule carrier, String remoteTopic) {
+        boolean isSubscribed = filters().contains(remoteTopic);
+        return fetches.start(
+                isSubscribed ? "" : remoteTopic, packetId -> subscribe(packetId, carrier, remoteTopic, true));
+    }
+
+    private void subscribe(int packetId, InRule rule, String filter, boolean withRetained) {
         int qos = carriers.keySet().stream()
                 .filter(each -> carriers.get(each) == rule)
                 .mapToInt(InRule::qos)
@@ -162,20 +176,23 @@ final class Receiving {
                 MqttQoS.valueOf(qos),
                 !rule.filter().isShared(),
                 true,
-                settings.flag("sync_retained")
+                withRetained
                         ? MqttSubscriptionOption.RetainedHandlingPolicy.SEND_AT_SUBSCRIBE
                         : MqttSubscriptionOption.RetainedHandlingPolicy.DONT_SEND_AT_SUBSCRIBE);
         channel.writeAndFlush(MqttMessageBuilders.subscribe()
                 .messageId(packetId)
                 .properties(properties)
-                .addSubscription(
-                        rule.filter().text(), hasOptions ? options : MqttSubscriptionOption.onlyFromQos(options.qos()))
+                .addSubscription(filter, hasOptions ? options : MqttSubscriptionOption.onlyFromQos(options.qos()))
                 .build());
     }
 
     void subscribed(MqttSubAckMessage ack) {
-        hasSubAck = true;
         int packetId = ack.variableHeader().messageId();
+        if (RetainedFetches.reserves(packetId)) {
+            fetches.subscribed(channel, packetId);
+            return;
+        }
+        hasSubAck = true;
         int code = ack.payload().reasonCodes().get(0) & 0xFF;
         if (code <= 2) {
             unsubscribed.remove(packetId);
@@ -244,7 +261,7 @@ final class Receiving {
                 take(
                         arrival,
                         rule,
-                        rule.topic().apply(topic),
+                        topic,
                         qos,
                         Objects.requireNonNullElse(
                                 rule.retain(), packet.fixedHeader().isRetain()));
@@ -254,13 +271,14 @@ final class Receiving {
     }
 
     /** Before the first SUBACK, a superseded message is one that the session had queued: subscribers get it, but it is not retained. */
-    private void take(Arrival arrival, InRule rule, String topic, QoS qos, boolean retain) {
+    private void take(Arrival arrival, InRule rule, String remoteTopic, QoS qos, boolean retain) {
+        String topic = rule.topic().apply(remoteTopic);
         QoS localQos = rule.localQos() == null ? qos.min(QoS.of(rule.qos())) : QoS.of(rule.localQos());
         if (!retain) {
             inlet.take(arrival, rule.mapping(), topic, localQos, false);
             return;
         }
-        retained.received(topic, isSuperseded -> {
+        retained.received(topic, arrival.payload(), () -> fetch(carriers.get(rule), remoteTopic), isSuperseded -> {
             if (!isSuperseded || !hasSubAck) {
                 inlet.take(arrival, rule.mapping(), topic, localQos, !isSuperseded);
             }

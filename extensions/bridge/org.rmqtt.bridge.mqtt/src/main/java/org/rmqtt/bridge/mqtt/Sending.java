@@ -180,16 +180,18 @@ final class Sending {
             parcel.looped();
             return true;
         }
+        if (flight == null && message.retain() && retained.isRepeat(parcel)) {
+            parcel.looped();
+            return true;
+        }
         if (flight == null && qos != QoS.AT_MOST_ONCE) {
             flight = new Flight(parcel, freeId(qos));
         }
+        boolean retain = retains
+                && Objects.requireNonNullElse(rule.retain(), message.retain())
+                && !(rule.isTwoWay() && retained.isOvertaken(message));
         try {
-            write(
-                    parcel,
-                    flight,
-                    topic,
-                    qos.value() << 1
-                            | (retains && Objects.requireNonNullElse(rule.retain(), message.retain()) ? 1 : 0));
+            write(parcel, flight, topic, qos.value() << 1 | (retain ? 1 : 0));
         } catch (IllegalArgumentException e) {
             flights.remove(flight == null ? 0 : flight.packetId);
             throw e;
@@ -217,7 +219,11 @@ final class Sending {
     private boolean hasRoom(QoS qos, boolean goesAlone) {
         return leftovers == 0
                 && alone == null
-                && (qos == QoS.AT_MOST_ONCE || open < (goesAlone ? 1 : Math.min(window, 0xFFFF - EXACT_IDS)))
+                && (qos == QoS.AT_MOST_ONCE
+                        || open
+                                < (goesAlone
+                                        ? 1
+                                        : Math.min(window, 0xFFFF - EXACT_IDS - RetainedFetches.MAX_IN_FLIGHT)))
                 && (qos != QoS.EXACTLY_ONCE || openExact < (isV5 ? EXACT_IDS : OLD_EXACT_WINDOW));
     }
 
@@ -244,7 +250,7 @@ final class Sending {
                 lastId = lastId == 0xFFFF ? EXACT_IDS + 1 : lastId + 1;
                 id = lastId;
             }
-        } while (flights.containsKey(id));
+        } while (flights.containsKey(id) || RetainedFetches.reserves(id));
         return id;
     }
 
