@@ -93,4 +93,12 @@ public @interface StorageConfig {
             description = "The timeout for a response from Redis. 0 means no timeout.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1h", change = "plug-in")
     String backend__timeout() default "15s";
+
+    /** How many Redis replicas must have a write. */
+    @AttributeDefinition(
+            name = "Redis replicas",
+            description = "How many Redis replicas must have a message before it is acknowledged. `auto` waits for one"
+                    + " if the primary has one, and covers a short outage of it from memory.")
+    @Takes(pattern = "auto|\\d", expected = "auto, or a number from 0 to 9", change = "plug-in")
+    String min__replicas() default "auto";
 }

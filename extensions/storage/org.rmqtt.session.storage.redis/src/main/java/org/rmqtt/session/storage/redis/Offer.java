@@ -41,11 +41,11 @@ final class Offer implements Runnable {
     private volatile boolean isOffered;
     private volatile boolean isEnding;
 
-    Offer(BundleContext context, RedisPlace place, RedisStore.User user) {
+    Offer(BundleContext context, RedisPlace place, RedisStore.User user, int minReplicas) {
         this.context = context;
         long memory = Runtime.getRuntime().maxMemory();
-        RedisStore store =
-                new RedisStore(place.servers(), place.timeoutMillis(), place.prefix(), user, memory / REMEMBERED_PART);
+        RedisStore store = new RedisStore(
+                place.servers(), place.timeoutMillis(), place.prefix(), user, memory / REMEMBERED_PART, minReplicas);
         journal = new RedisJournal(store, memory / WAITING_PART, news::release);
         readiness = context.registerService(Readiness.class, readiness(), new Hashtable<>());
         thread.setDaemon(true);

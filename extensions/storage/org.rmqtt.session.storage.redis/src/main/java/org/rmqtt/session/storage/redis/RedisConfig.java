@@ -33,4 +33,8 @@ import org.rmqtt.api.config.Takes;
     /** How long an answer may take. */
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1h", change = "plug-in")
     String backend__timeout() default "15s";
+
+    /** How many replicas must have a write. */
+    @Takes(pattern = "auto|\\d", expected = "auto, or a number from 0 to 9", change = "plug-in")
+    String min__replicas() default "auto";
 }

@@ -98,7 +98,7 @@ public final class RedisJournal implements Journal, Closeable {
     }
 
     /**
-     * A journal of a plug-in, which has not begun. If Redis loses what it had, that is not written again.
+     * A journal of a plug-in, which has not begun. If Redis loses what it had, that is not written again, and it does not wait for replicas.
      *
      * @param settings those of the plug-in, for messages
      * @param key what its keys about Redis begin with
@@ -125,7 +125,8 @@ public final class RedisJournal implements Journal, Closeable {
                 place.timeoutMillis(),
                 place.prefix(),
                 RedisPlace.user(data, node),
-                mostWaitingBytes / REMEMBERED_PART);
+                mostWaitingBytes / REMEMBERED_PART,
+                0);
         return new RedisJournal(store, mostWaitingBytes, null);
     }
 

@@ -1,14 +1,19 @@
 package org.rmqtt.session.storage.redis;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import redis.clients.jedis.Connection;
 import redis.clients.jedis.DefaultJedisClientConfig;
 import redis.clients.jedis.HostAndPort;
 import redis.clients.jedis.Protocol;
 import redis.clients.jedis.PushConsumerChain;
 import redis.clients.jedis.SslOptions;
+import redis.clients.jedis.exceptions.JedisDataException;
 import redis.clients.jedis.exceptions.JedisException;
 import redis.clients.jedis.exceptions.JedisMovedDataException;
 import redis.clients.jedis.util.RedisInputStream;
@@ -20,7 +25,11 @@ import redis.clients.jedis.util.RedisInputStream;
 final class RedisLink implements Closeable {
     private static final int CONNECT_MILLIS = 5000;
 
-    private final List<RedisAddress> known;
+    /** The errors of a server, proxy or ACL that does not offer a command. */
+    private static final Pattern NOT_OFFERED =
+            Pattern.compile("(?i)NOPERM|unknown|unsupported|disabled|not (supported|allowed)");
+
+    private final KnownServers known;
     private final int timeoutMillis;
     private Connection connection;
 
@@ -31,14 +40,14 @@ final class RedisLink implements Closeable {
     private RedisAddress better;
 
     private RedisAddress address;
+    private int connections;
 
     /**
      * A link that is not connected.
      *
-     * @param known one server, or some of a cluster
      * @param timeoutMillis how long an answer may take; 0 for ever
      */
-    RedisLink(List<RedisAddress> known, int timeoutMillis) {
+    RedisLink(KnownServers known, int timeoutMillis) {
         this.known = known;
         this.timeoutMillis = timeoutMillis;
     }
@@ -48,7 +57,7 @@ final class RedisLink implements Closeable {
         if (connection != null) {
             return false;
         }
-        address = better == null ? known.get(next++ % known.size()) : better;
+        address = better == null ? known.forAttempt(next++) : better;
         better = null;
         try {
             connection =
@@ -69,6 +78,7 @@ final class RedisLink implements Closeable {
                             return BoundedReply.read(in, Runtime.getRuntime().maxMemory() / 4);
                         }
                     };
+            connections++;
             return true;
         } catch (JedisException e) {
             throw failure(e);
@@ -102,6 +112,34 @@ final class RedisLink implements Closeable {
     Object call(List<byte[]> script) throws IOException {
         send(script);
         return receive();
+    }
+
+    /** How many connections it has made. */
+    int connections() {
+        return connections;
+    }
+
+    /** The reply to a command as text; empty if the server does not offer the command. No other reply may be outstanding. */
+    Optional<String> query(Protocol.Command command, String... arguments) throws IOException {
+        try {
+            connection.sendCommand(command, arguments);
+            Object reply = connection.getOne();
+            return Optional.of(reply instanceof byte[] text ? new String(text, UTF_8) : String.valueOf(reply));
+        } catch (JedisException e) {
+            if (e instanceof JedisDataException
+                    && NOT_OFFERED.matcher(String.valueOf(e.getMessage())).find()) {
+                return Optional.empty();
+            }
+            throw failure(e);
+        }
+    }
+
+    /** Asks for the nodes of the server's cluster, which later connections can go to; empty for a standalone server. */
+    List<ClusterNode> learnCluster() throws IOException {
+        List<ClusterNode> nodes =
+                ClusterNode.parse(query(Protocol.Command.CLUSTER, "NODES").orElse(""));
+        known.learn(address, nodes);
+        return nodes;
     }
 
     private IOException failure(JedisException e) {

@@ -31,6 +31,7 @@ public final class RedisStorage {
 
     private final String node;
     private final RedisPlace place;
+    private final int minReplicas;
     private final Offer offer;
 
     /** Begins; listeners wait until the broker has taken everything back. */
@@ -43,8 +44,9 @@ public final class RedisStorage {
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
         node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         place = place(properties);
+        minReplicas = minReplicas(properties);
         RedisStore.User user = RedisPlace.user(Path.of(context.getProperty("rmqtt.data.dir")), node);
-        offer = new Offer(context, place, user);
+        offer = new Offer(context, place, user, minReplicas);
     }
 
     private RedisPlace place(Map<String, Object> properties) {
@@ -59,11 +61,17 @@ public final class RedisStorage {
                 node);
     }
 
+    private static int minReplicas(Map<String, Object> properties) {
+        String text = SETTINGS.as(RedisConfig.class, properties).min__replicas();
+        return text.equals("auto") ? Replicas.AUTO : Integer.parseInt(text);
+    }
+
     @Modified
     void modified(Map<String, Object> properties) {
         try {
-            if (!place(properties).equals(place)) {
-                LOG.warn("A new Redis server or prefix takes effect after rmqtt-session-storage is restarted");
+            if (!place(properties).equals(place) || minReplicas(properties) != minReplicas) {
+                LOG.warn(
+                        "A new Redis server, prefix or min_replicas takes effect after rmqtt-session-storage is restarted");
             }
         } catch (IllegalArgumentException e) {
             LOG.error("{}; the previous settings remain in effect", e.getMessage());

@@ -9,13 +9,14 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.journal.Journal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The records of a journal in Redis, under one prefix, for one process at a time. What has been sent is remembered for a while: if
- * Redis comes back without the last of it, it is sent again. Used by one thread, but for {@link #read}, which is for another one.
+ * Redis comes back without the last of it, it is sent again. Nothing is forgotten before the replicas have it. Used by one thread, but for {@link #read}, which is for another one.
  */
 final class RedisStore implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RedisStore.class);
@@ -24,6 +25,14 @@ final class RedisStore implements Closeable {
     private static final int MOST_UNDER_WAY = 32;
 
     private static final int ANSWER_BYTES = 1024 * 1024;
+
+    /** The heap that an argument of a step takes besides its bytes. */
+    private static final int ARGUMENT_BYTES = 32;
+
+    /** Changes nothing, because no step has its number. Its reply has the last step that was done. */
+    private static final Step PROBE = new Step(0, List.of());
+
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     /** Redis has not got what it had, or somebody else has taken the keys. */
     static final class LostException extends IOException {
@@ -47,12 +56,15 @@ final class RedisStore implements Closeable {
             this(
                     number,
                     changes,
-                    changes.stream().mapToLong(each -> each.length).sum());
+                    changes.stream()
+                            .mapToLong(each -> ARGUMENT_BYTES + each.length)
+                            .sum());
         }
     }
 
     private final RedisLink link;
     private final RedisLink readingLink;
+    private final Replicas replicas;
     private final User user;
     private final String prefix;
     private final long mostRemembered;
@@ -69,15 +81,35 @@ final class RedisStore implements Closeable {
 
     private long rememberedBytes;
 
+    /** The last step that a failover cannot lose; -1 while it could lose the claim too. */
+    private long replicatedStep = -1;
+
+    /** The replica is behind, and the remembered steps stand in for it. */
+    private boolean isDegraded;
+
+    private long checkedNanos;
+
+    /** The name and the last step of the changes that are complete, for {@link #read}. */
+    private volatile List<String> completed = List.of("", "0");
+
     /**
      * A store that is not connected.
      *
      * @param prefix nobody else uses it
      * @param mostRemembered how many bytes are remembered of what Redis has confirmed
+     * @param minReplicas how many replicas must have a change, or {@link Replicas#AUTO}
      */
-    RedisStore(List<RedisAddress> servers, int timeoutMillis, String prefix, User user, long mostRemembered) {
-        link = new RedisLink(servers, timeoutMillis);
-        readingLink = new RedisLink(servers, timeoutMillis);
+    RedisStore(
+            List<RedisAddress> servers,
+            int timeoutMillis,
+            String prefix,
+            User user,
+            long mostRemembered,
+            int minReplicas) {
+        KnownServers known = new KnownServers(servers);
+        link = new RedisLink(known, timeoutMillis);
+        readingLink = new RedisLink(known, timeoutMillis);
+        replicas = new Replicas(link, minReplicas, timeoutMillis);
         this.prefix = prefix;
         this.user = user;
         this.mostRemembered = mostRemembered;
@@ -102,7 +134,9 @@ final class RedisStore implements Closeable {
      * @return the last record that counts
      */
     long claim() throws IOException {
-        link.connect();
+        if (link.connect()) {
+            link.learnCluster();
+        }
         String newName = UUID.randomUUID().toString();
         Object answer = link.call(script(Scripts.CLAIM, newName, name, user.folder(), user.words()));
         if (answer instanceof byte[] other) {
@@ -114,6 +148,7 @@ final class RedisStore implements Closeable {
         remembered.clear();
         rememberedBytes = 0;
         lastStep = 0;
+        replicatedStep = -1;
         return (Long) answer;
     }
 
@@ -133,18 +168,29 @@ final class RedisStore implements Closeable {
     }
 
     /**
-     * Makes changes; they are in Redis when this returns. If it throws, it is to be called again with the same steps.
+     * Makes changes; they are in Redis, and safe from a failover, when this returns. If it throws, it is to be called again with the same steps.
      *
      * @throws LostException if Redis does not know this process any more
      */
     void change(Steps steps) throws IOException {
-        while (steps.hasNext() || !underWay.isEmpty()) {
+        do {
+            write(steps);
+        } while (!replicate() || steps.hasNext());
+        completed = List.of(name, Long.toString(lastStep));
+    }
+
+    private boolean maySend(Steps steps) {
+        return steps.hasNext() && rememberedBytes <= mostRemembered;
+    }
+
+    private void write(Steps steps) throws IOException {
+        while (maySend(steps) || !underWay.isEmpty()) {
             if (link.connect()) {
                 for (Step step : underWay) {
                     send(step);
                 }
             }
-            if (steps.hasNext() && underWay.size() < MOST_UNDER_WAY) {
+            if (maySend(steps) && underWay.size() < MOST_UNDER_WAY) {
                 Step step = new Step(++lastStep, steps.next());
                 underWay.add(step);
                 send(step);
@@ -154,6 +200,56 @@ final class RedisStore implements Closeable {
                 confirm((Long) reply.get(0));
             }
         }
+    }
+
+    /**
+     * Waits until the replicas have all steps. While a replica is behind, steps that can all be resent to it from memory count too, so that
+     * its restart does not pause the broker. Returns false if steps have to be sent again.
+     */
+    private boolean replicate() throws IOException {
+        boolean canResend = !replicas.isStrict() && replicatedStep >= 0 && rememberedBytes <= mostRemembered;
+        boolean isNewConnection = link.connect();
+        if (isNewConnection && !probe()) {
+            return false;
+        }
+        int required = replicas.required();
+        if (required > 0 && isDegraded && canResend && System.nanoTime() - checkedNanos < RECHECK_NANOS) {
+            return true;
+        }
+        if (required == 0 || replicas.await(!isDegraded || !canResend)) {
+            if (isDegraded) {
+                LOG.info(required == 0 ? "Redis has no replica to wait for" : "The Redis replica has caught up");
+            }
+            isDegraded = false;
+            replicatedStep = lastStep;
+            forget();
+            return true;
+        }
+        checkedNanos = System.nanoTime();
+        if (canResend && !isDegraded) {
+            LOG.warn(
+                    "No Redis replica acknowledges writes; holding up to {} KB of them in memory, to resend after a failover",
+                    mostRemembered >> 10);
+        }
+        isDegraded = true;
+        if (canResend) {
+            return true;
+        }
+        if (!probe()) {
+            return false;
+        }
+        throw new IOException("Too few Redis replicas acknowledge writes (required: " + required
+                + "); repair the replication, or lower min_replicas");
+    }
+
+    /** Renews the lease, and gives {@code WAIT} a write on this connection. Returns false if steps have to be sent again. */
+    private boolean probe() throws IOException {
+        send(PROBE);
+        long done = (Long) ((List<?>) link.receive()).get(0);
+        if (done < lastStep) {
+            rewind(done, lastStep);
+        }
+        return done >= lastStep;
     }
 
     /** Whether Redis was at its {@code maxmemory} at the last change. */
@@ -174,17 +270,27 @@ final class RedisStore implements Closeable {
             underWay.removeFirst();
             remembered.add(oldest);
             rememberedBytes += oldest.size();
-            while (rememberedBytes > mostRemembered) {
-                rememberedBytes -= remembered.removeFirst().size();
-            }
-            return;
+            forget();
+        } else {
+            rewind(done, oldest.number() - 1);
         }
+    }
+
+    private void forget() {
+        while (rememberedBytes > mostRemembered && remembered.getFirst().number() <= replicatedStep) {
+            rememberedBytes -= remembered.removeFirst().size();
+        }
+    }
+
+    /** Redis has only the steps up to one of those that it had confirmed. */
+    private void rewind(long done, long confirmed) throws IOException {
         link.close();
         boolean isRemembered = !remembered.isEmpty() && remembered.getFirst().number() <= done + 1;
         if (done < 0 || !isRemembered) {
             throw new LostException("Redis has lost the data under the prefix " + prefix);
         }
-        LOG.warn("Redis has lost the last {} changes; resending them", oldest.number() - 1 - done);
+        LOG.warn("Redis has lost the last {} changes; resending them", confirmed - done);
+        replicatedStep = Math.min(replicatedStep, done);
         while (!remembered.isEmpty() && remembered.getLast().number() > done) {
             Step again = remembered.removeLast();
             rememberedBytes -= again.size();
@@ -229,7 +335,8 @@ final class RedisStore implements Closeable {
      */
     List<byte[]> read(List<Long> numbers) throws IOException {
         readingLink.connect();
-        List<byte[]> script = script(Scripts.READ, Integer.toString(ANSWER_BYTES));
+        List<String> expected = completed;
+        List<byte[]> script = script(Scripts.READ, Integer.toString(ANSWER_BYTES), expected.get(0), expected.get(1));
         for (long number : numbers) {
             script.add(Steps.bytes(number / Changes.BUCKET));
             script.add(Steps.bytes(number % Changes.BUCKET));

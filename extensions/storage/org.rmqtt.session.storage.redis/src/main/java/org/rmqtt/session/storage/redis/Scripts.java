@@ -46,7 +46,11 @@ final class Scripts {
             """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
             if state[1] ~= ARGV[1] then return {-1, 0} end
-            if tonumber(ARGV[2]) ~= state[2] + 1 then return {tonumber(state[2]), 0} end
+            if tonumber(ARGV[2]) ~= state[2] + 1 then
+              redis.call('HDEL', KEYS[1], '')
+              redis.call('HSET', KEYS[1], 'seen', redis.call('TIME')[1])
+              return {tonumber(state[2]), 0}
+            end
             local probe = redis.pcall('HSET', KEYS[1], 'step', state[2])
             local full = type(probe) == 'table' and probe.err and string.find(probe.err, 'OOM') and 1 or 0
             redis.call('HDEL', KEYS[1], '')
@@ -97,11 +101,18 @@ final class Scripts {
             return found
             """;
 
-    /** Gives records by bucket and place, until there are enough bytes; false for one that is not there. Argument 1: how many. */
+    /**
+     * Gives records by bucket and place, until there are enough bytes; false for one that is not there. The first arguments: how many
+     * bytes, the name of the process, and a step that must be done. After a failover, a record is missing until its step is resent.
+     */
     static final String READ =
             """
+            local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
+            if state[1] == ARGV[2] and tonumber(state[2]) < tonumber(ARGV[3]) then
+              return redis.error_reply('TRYAGAIN writes are being resent')
+            end
             local found, size = {}, 0
-            for i = 2, #ARGV, 2 do
+            for i = 4, #ARGV, 2 do
               local record = redis.call('HGET', KEYS[2] .. ARGV[i], ARGV[i + 1])
               found[#found + 1] = record
               size = size + (record and #record or 0)

@@ -54,7 +54,8 @@ class OutageTest {
                 5000,
                 "sessions",
                 new RedisStore.User(folder, "the node of " + folder),
-                MUCH);
+                MUCH,
+                Replicas.AUTO);
         RedisJournal journal = new RedisJournal(store, MUCH, losses::release);
         journals.add(journal);
         return journal;
@@ -245,6 +246,8 @@ class OutageTest {
             kept(journal).join();
         }
         assertThat(journal.trouble()).contains("maxmemory");
+        // the buffers of the last write counted too, and are freed with its connection
+        server.call("CONFIG", "SET", "maxmemory", "2500kb");
         // a write in front of the deletes, and a restart of the broker, while Redis is full
         long last = append(journal, "last");
         journal.close();

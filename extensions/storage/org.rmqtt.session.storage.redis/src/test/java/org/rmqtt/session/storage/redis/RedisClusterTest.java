@@ -42,6 +42,8 @@ class RedisClusterTest {
                     "" + Ports.free(),
                     "--cluster-node-timeout",
                     "1000",
+                    "--cluster-replica-validity-factor",
+                    "0",
                     "--repl-diskless-sync-delay",
                     "0"));
             command.add("127.0.0.1:" + servers.get(i).port());
@@ -67,30 +69,51 @@ class RedisClusterTest {
     /** The server that says of no other one that it has the keys. */
     private RedisServer home() throws Exception {
         for (RedisServer server : servers) {
-            if (server.call("hget", "{sessions}:journal", "folder").equals("folder")) {
+            if (server.call("exists", "{sessions}:journal").equals("0")) {
                 return server;
             }
         }
         throw new AssertionError("nobody has the keys");
     }
 
+    private RedisServer replicaOf(RedisServer primary) throws Exception {
+        String info = primary.call("info", "replication");
+        return servers.stream()
+                .filter(server -> info.contains("port=" + server.port() + ","))
+                .findFirst()
+                .orElseThrow();
+    }
+
     @Test
-    void followsItsKeys() throws Exception {
+    void followsItsKeysWhenTheOnlyListedServerFails() throws Exception {
         startCluster();
-        List<RedisAddress> known =
-                servers.stream().map(server -> RedisAddress.parse(server.url())).toList();
-        RedisStore store = new RedisStore(known, 5000, "sessions", new RedisStore.User("folder", "a test"), 1 << 20);
+        RedisServer home = home();
+        RedisStore store = new RedisStore(
+                List.of(RedisAddress.parse(home.url())),
+                5000,
+                "sessions",
+                new RedisStore.User("folder", "a test"),
+                1 << 20,
+                Replicas.AUTO);
+        String large = "x".repeat(2 << 20);
         List<String> found = new ArrayList<>();
         try (RedisJournal journal = new RedisJournal(store, 1 << 20, () -> {})) {
             journal.recover((number, record) -> {});
-            append(journal, "before");
-            RedisServer home = home();
             // a replica that has never had everything is not promoted
             await(home, "state=online", "info", "replication");
+            append(journal, "before");
+            RedisServer replica = replicaOf(home);
+            replica.call("config", "set", "masterauth", "breaks-replication");
+            home.call("client", "kill", "type", "replica");
+            journal.append(() -> large.getBytes(UTF_8));
+            CompletableFuture<Void> kept = new CompletableFuture<>();
+            journal.whenKept(() -> kept.complete(null));
+            until("the journal waits", journal::trouble, trouble -> trouble.contains("Too few Redis replicas"));
+            assertThat(kept).isNotDone();
             home.kill();
             append(journal, "after");
             journal.recover((number, record) -> found.add(new String(record, UTF_8)));
         }
-        assertThat(found).containsExactly("before", "after");
+        assertThat(found).map(text -> text.equals(large) ? "large" : text).containsExactly("before", "large", "after");
     }
 }

@@ -45,7 +45,8 @@ class RedisJournalTest extends JournalContract {
                 10_000,
                 "test-" + tests,
                 new RedisStore.User("folder", "a test"),
-                WAITING_BYTES);
+                WAITING_BYTES,
+                Replicas.AUTO);
         return new RedisJournal(store, WAITING_BYTES, () -> {});
     }
 
