@@ -21,6 +21,7 @@ public final class Main {
      * @param args the command line; {@code --help} lists the options
      */
     public static void main(String[] args) {
+        DnsCache.shorten();
         CommandLineOptions options = CommandLineOptions.parse(args, System.out, System.err);
         if (options == null) {
             return;
