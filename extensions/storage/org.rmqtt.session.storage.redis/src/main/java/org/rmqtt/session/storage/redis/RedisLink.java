@@ -114,6 +114,12 @@ final class RedisLink implements Closeable {
         return receive();
     }
 
+    /** Discards the replies that are outstanding. The next connection goes to the same server. */
+    void reset() {
+        better = address;
+        close();
+    }
+
     /** How many connections it has made. */
     int connections() {
         return connections;

@@ -284,7 +284,7 @@ final class RedisStore implements Closeable {
 
     /** Redis has only the steps up to one of those that it had confirmed. */
     private void rewind(long done, long confirmed) throws IOException {
-        link.close();
+        link.reset();
         boolean isRemembered = !remembered.isEmpty() && remembered.getFirst().number() <= done + 1;
         if (done < 0 || !isRemembered) {
             throw new LostException("Redis has lost the data under the prefix " + prefix);
