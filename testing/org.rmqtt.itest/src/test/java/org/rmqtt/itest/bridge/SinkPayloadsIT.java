@@ -51,6 +51,7 @@ class SinkPayloadsIT {
             String timestamp = db.isPostgres() ? "timestamp" : "datetime";
             db.query("CREATE TABLE readings (id serial, k int, v int CHECK (v < 100));"
                     + "CREATE TABLE latest (k varchar(9) PRIMARY KEY, v int);"
+                    + "CREATE TABLE exact (n decimal(30), name text);"
                     + "CREATE TABLE times (id serial, at " + timestamp + ", d date, t time, raw text)");
             broker.set(
                     SQL,
@@ -61,11 +62,15 @@ class SinkPayloadsIT {
                                     "local.topic_filter = 'latest'; local.for_each = 'payload'; remote.table = 'latest'; remote.key = 'k'; remote.columns = {k = 'item[0]', v = 'item[1]'}")
                             + entry(
                                     "local.topic_filter = 'berlin'; local.for_each = 'payload'; local.time_zone = 'Europe/Berlin'; remote.table = 'times'; remote.columns = {at = 'item', d = 'item', t = 'item', raw = 'item'}")
+                            + entry(
+                                    "local.topic_filter = 'exact'; remote.table = 'exact'; remote.columns = {n = 'payload.iccid', name = '\"meter-\" + string(payload.id)'}")
                             + entry("local.topic_filter = 'utc'; remote.table = 'times'; remote.columns.at = 'text'"));
             broker.await(SQL + "/" + kind, "state", "connected");
             allRowsOfAMessageAreWrittenOrNone(db, probe);
             broker.await(SQL + "/" + kind, "filtered", 1);
             timeColumnsReadUnixAndLocalTimes(db, probe);
+            probe.publish("exact", json("{'iccid': 89000000000123456789, 'id': 12345678, 'humidity': nan}"));
+            db.await("SELECT n, name FROM exact", "89000000000123456789\tmeter-12345678");
             broker.set(SQL, "");
         }
     }
