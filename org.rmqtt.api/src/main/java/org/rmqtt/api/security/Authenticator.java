@@ -1,5 +1,6 @@
 package org.rmqtt.api.security;
 
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -18,6 +19,16 @@ public interface Authenticator {
      * @return the decision, now or later
      */
     CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password);
+
+    /**
+     * The client id that a client gets, before it is authenticated. Every authenticator is asked, with the result of the previous one.
+     *
+     * @param isAssigned whether the CONNECT had no client id, so that the broker has generated one
+     * @return empty to refuse the client with Client Identifier not valid
+     */
+    default Optional<String> clientId(ClientInfo client, boolean isAssigned) {
+        return Optional.of(client.clientId());
+    }
 
     /** Whether this is asked about clients without a user name also where anonymous clients are allowed. */
     default boolean looksAtAnonymous() {

@@ -30,6 +30,19 @@ public interface Authorizer {
      */
     Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain);
 
+    /**
+     * Checks a filter of a SUBSCRIBE or UNSUBSCRIBE as it is written, including {@code $share}. A filter is refused unless all
+     * authorizers accept it. A SUBSCRIBE must then also pass {@link #authorize}.
+     */
+    default boolean acceptsFilter(ClientInfo client, String filter, boolean isUnsubscribe) {
+        return true;
+    }
+
+    /** Whether a client whose will is denied connects without it. Unless an authorizer says so, its CONNECT is refused. */
+    default boolean discardsDeniedWill(ClientInfo client) {
+        return false;
+    }
+
     /** What an authoriser says to all requests of one kind. */
     enum Stance {
         /** It depends on the request. */

@@ -43,6 +43,16 @@ final class AuthenticationChain {
         this.authenticators = hooks.authenticators().all();
     }
 
+    /** The client id that the authenticators give a client; empty if one of them refuses it. */
+    static Optional<String> clientId(Hooks hooks, ClientInfo client, boolean isAssigned) {
+        Optional<String> id = Optional.of(client.clientId());
+        for (Ranked.Named<Authenticator> each : hooks.authenticators().all()) {
+            id = id.flatMap(before -> hooks.ask(
+                    each, asked -> asked.clientId(client.withClientId(before), isAssigned), Optional.<String>empty()));
+        }
+        return id.filter(given -> !given.isEmpty());
+    }
+
     /** Why a gatekeeper keeps a client out, or null. */
     static Refusal barred(Hooks hooks, ClientInfo client) {
         if (client.connection().isInner()) {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import java.util.Arrays;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -108,6 +109,23 @@ final class Authorization {
             }
         }
         return Authorizer.Stance.ALLOWS;
+    }
+
+    /** See {@link Authorizer#acceptsFilter}. */
+    boolean acceptsFilter(String filter, boolean isUnsubscribe) {
+        for (Ranked.Named<Authorizer> each : authorizers.all()) {
+            if (!client.superuser()
+                    && !hooks.ask(each, authorizer -> authorizer.acceptsFilter(client, filter, isUnsubscribe), false)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** See {@link Authorizer#discardsDeniedWill}. */
+    boolean discardsDeniedWill() {
+        return Arrays.stream(authorizers.all())
+                .anyMatch(each -> hooks.ask(each, authorizer -> authorizer.discardsDeniedWill(client), false));
     }
 
     /** Which topics the client may receive; null for all. */

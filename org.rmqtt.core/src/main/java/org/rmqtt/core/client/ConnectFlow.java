@@ -1,6 +1,7 @@
 package org.rmqtt.core.client;
 
 import java.util.Objects;
+import java.util.Optional;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.Negotiated;
@@ -104,12 +105,20 @@ final class ConnectFlow {
                 connection.info(),
                 Grant.NONE,
                 PasswordDigest.of(first.password()));
+        Optional<String> given = connection.info().isInner()
+                ? Optional.of(clientId)
+                : AuthenticationChain.clientId(
+                        services().hooks(), info, first.clientId().isEmpty());
+        clientId = given.orElse(clientId);
+        info = info.withClientId(clientId);
         client.context().clientEvents().connectReceived(info, connect);
         Refusal refusal = check.refusal();
         if (contexts.limits().isShuttingDown()) {
             refusal = SHUTTING_DOWN;
         } else if (InnerIds.isReserved(clientId) && !connection.info().isInner()) {
             refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "this client id is reserved for the broker");
+        } else if (given.isEmpty()) {
+            refusal = new Refusal(ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "an authenticator rejects this client id");
         } else if (Tenant.isMounted(clientId)) {
             refusal = new Refusal(
                     ReasonCode.CLIENT_IDENTIFIER_NOT_VALID, "client ids below " + Tenant.ROOT + " are reserved");
@@ -259,7 +268,12 @@ final class ConnectFlow {
             return;
         }
         SessionFetcher fetcher = services().cluster().fetcher();
-        if (!permission.allowed()) {
+        if (!permission.allowed()
+                && permission.isCertain()
+                && client.authorization().discardsDeniedWill()) {
+            dropWill();
+            willAuthorized(Permission.UNDISPUTED);
+        } else if (!permission.allowed()) {
             refuse(new Refusal(
                     permission.isCertain() ? ReasonCode.NOT_AUTHORIZED : ReasonCode.SERVER_UNAVAILABLE,
                     permission.explained("not authorized to publish the will to its topic")));

@@ -42,6 +42,12 @@ final class SubscribeFlow {
     /** The packet identifier of a SUBSCRIBE that plug-ins make for the client. */
     private static final int AUTOMATIC = 0;
 
+    /** Replaces a filter that the client may not unsubscribe from. No subscription has it. */
+    private static final String DENIED = "";
+
+    private static final Permission NOT_ACCEPTED =
+            Permission.of(false, "an authorizer rejects the filter as it is written", false, true);
+
     private final ClientConnection client;
     private final Connection connection;
     private final LoopContext context;
@@ -202,6 +208,10 @@ final class SubscribeFlow {
         if (!connection.info().isInner()) {
             context.counters().add(Counter.SUBSCRIBE_CHECK_ACL);
         }
+        if (!authorization.acceptsFilter(filter.text(), false)) {
+            authorized(NOT_ACCEPTED, pending, place, filter, options);
+            return true;
+        }
         if (authorization.isAllowed(filter.filter())) {
             authorized(Permission.UNDISPUTED, pending, place, filter, options);
             return true;
@@ -336,7 +346,8 @@ final class SubscribeFlow {
 
     private String subscribedFor(String asked) {
         String known = session.rewrites() == 0 ? null : session.rewritten().filterOf(mount(asked));
-        return known == null ? mount(rewrite(asked)) : known;
+        String filter = known == null ? mount(rewrite(asked)) : known;
+        return authorization.acceptsFilter(authorization.local(filter), true) ? filter : DENIED;
     }
 
     private void onUnsubscribed(Unsubscribe packet, List<String> filters, CommandReply reply) {
@@ -356,6 +367,9 @@ final class SubscribeFlow {
     private ReasonCode unsubscribed(String filter, int place, CommandReply reply) {
         if (!(reply instanceof CommandReply.Unsubscribed done)) {
             return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+        }
+        if (filter.equals(DENIED)) {
+            return ReasonCode.NOT_AUTHORIZED;
         }
         if (!done.existed().get(place)) {
             return !v5 || TopicFilter.parse(filter).isPresent()

@@ -33,6 +33,11 @@ record StandIn(CompletableFuture<Boolean> timedOut, Authorizer predecessor)
     }
 
     @Override
+    public boolean acceptsFilter(ClientInfo client, String filter, boolean isUnsubscribe) {
+        return predecessor == null || predecessor.acceptsFilter(client, filter, isUnsubscribe);
+    }
+
+    @Override
     public CompletionStage<AuthDecision> authenticate(ClientInfo client, byte[] password) {
         return timedOut.thenApply(isLate -> isLate ? AuthDecision.UNAVAILABLE : AuthDecision.UNKNOWN);
     }
