@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -33,11 +34,15 @@ import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.access.Users;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.plugin.DeliveryInterceptor;
+import org.rmqtt.api.plugin.FilterInterceptor;
 import org.rmqtt.api.plugin.PluginFigures;
+import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
@@ -68,6 +73,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     /** The attribute that tells by which hash a client was let in. */
     private static final String LINE = "rmqtt-auth-file.line";
 
+    private final BundleContext context;
     private final SecurityServices services;
     private final SlowChecks checks = new SlowChecks(NAME);
     private final ScheduledExecutorService watcher = SlowChecks.threads(NAME + "-watch", 1);
@@ -89,12 +95,14 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     // guarded by this, which no loop asks for
     private PasswordFile file;
     private WatchedFile watched;
+    private ServiceRegistration<?> interceptor;
     private final UserOverrides overrides;
     private Map<String, PasswordFile.User> configured = Map.of();
 
     /** Reads the file and begins to watch it. */
     @Activate
     public FileAuth(BundleContext context, Map<String, Object> properties) {
+        this.context = context;
         services = new SecurityServices(context, NAME, this);
         overrides = new UserOverrides(Path.of(context.getProperty("rmqtt.data.dir"), "config", "users"));
         modified(properties);
@@ -112,7 +120,8 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             if (config.password__file().isBlank()) {
                 throw new IllegalArgumentException("password_file is empty");
             }
-            authorizer.configure(services.file(config.acl__file()));
+            authorizer.configure(KeySchema.of(FileConfig.class).read(properties).usable(), services::file);
+            setIntercepting(ListenerInterceptor.isNeeded(authorizer.listeners()));
             file = new PasswordFile(services.file(config.password__file()));
             watched = new WatchedFile(file.path());
             load();
@@ -120,11 +129,26 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         });
     }
 
+    private synchronized void setIntercepting(boolean isNeeded) {
+        if (isNeeded && interceptor == null) {
+            interceptor = context.registerService(
+                    Stream.of(PublishInterceptor.class, FilterInterceptor.class, DeliveryInterceptor.class)
+                            .map(Class::getName)
+                            .toArray(String[]::new),
+                    new ListenerInterceptor(authorizer::listenerOf),
+                    null);
+        } else if (!isNeeded && interceptor != null) {
+            interceptor.unregister();
+            interceptor = null;
+        }
+    }
+
     @Deactivate
     void deactivate() {
         watcher.shutdown();
         scopes.forEach(ServiceRegistration::unregister);
         services.close();
+        setIntercepting(false);
     }
 
     private synchronized void look() {
@@ -132,6 +156,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             load();
         }
         if (authorizer.reload()) {
+            proven.keySet().retainAll(new HashSet<>(users().values()));
             services.changed();
         }
     }
@@ -196,7 +221,12 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         if (!services.trouble().isEmpty()) {
             return CompletableFuture.completedFuture(AuthDecision.UNAVAILABLE);
         }
-        PasswordFile.User user = users().get(client.username());
+        Optional<ListenerAccess> listener = authorizer.listenerOf(client);
+        Optional<AuthDecision> decision = listener.flatMap(access -> access.decideWithoutPassword(client));
+        if (decision.isPresent()) {
+            return CompletableFuture.completedFuture(decision.get());
+        }
+        PasswordFile.User user = user(client, listener);
         if (user == null) {
             return CompletableFuture.completedFuture(AuthDecision.stranger(client));
         }
@@ -215,6 +245,26 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         });
     }
 
+    /** Null if the files of the client's listener do not have it. */
+    private PasswordFile.User user(ClientInfo client, Optional<ListenerAccess> listener) {
+        return listener.isPresent()
+                ? listener.get().user(client, users()).orElse(null)
+                : users().get(client.username());
+    }
+
+    @Override
+    public boolean looksAtAnonymous() {
+        return !authorizer.listeners().isEmpty();
+    }
+
+    @Override
+    public Optional<String> clientId(ClientInfo client, boolean isAssigned) {
+        return authorizer
+                .listenerOf(client)
+                .map(listener -> listener.clientId(client, isAssigned))
+                .orElseGet(() -> Optional.of(client.clientId()));
+    }
+
     private boolean isProven(PasswordFile.User user, ClientInfo client) {
         return proven.getOrDefault(user, PasswordDigest.NONE).isSame(client.password());
     }
@@ -227,12 +277,17 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public AuthDecision review(ClientInfo client, boolean letIn) {
-        if (users == null) {
+        Optional<ListenerAccess> listener = authorizer.listenerOf(client);
+        Optional<AuthDecision> decision = listener.flatMap(access -> access.decideWithoutPassword(client));
+        if (decision.isPresent()) {
+            return decision.get();
+        }
+        if (users == null && listener.isEmpty()) {
             return Authenticator.super.review(client, letIn);
         }
-        PasswordFile.User user = users.get(client.username());
+        PasswordFile.User user = user(client, listener);
         if (user == null && !letIn) {
-            return toleratesStrangers ? AuthDecision.UNKNOWN : AuthDecision.stranger(client);
+            return toleratesStrangers && listener.isEmpty() ? AuthDecision.UNKNOWN : AuthDecision.stranger(client);
         }
         return user != null && allow(user).grant().equals(client.grant())
                 ? allow(user)
@@ -310,12 +365,25 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public Verdict authorize(ClientInfo client, Action action, String topic, QoS qos, boolean retain) {
-        return authorizer.authorize(client, action, topic);
+        return authorizer.authorize(client, action, topic, retain);
+    }
+
+    @Override
+    public boolean acceptsFilter(ClientInfo client, String filter, boolean isUnsubscribe) {
+        return authorizer
+                .listenerOf(client)
+                .map(listener -> listener.acceptsFilter(client, filter, isUnsubscribe))
+                .orElse(true);
+    }
+
+    @Override
+    public boolean discardsDeniedWill(ClientInfo client) {
+        return authorizer.listenerOf(client).isPresent();
     }
 
     @Override
     public Stance stance(ClientInfo client, Action action) {
-        return authorizer.stance(action);
+        return authorizer.stance(client, action);
     }
 
     @Override

@@ -1,103 +1,134 @@
 package org.rmqtt.auth.file;
 
-import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import org.apache.commons.codec.digest.DigestUtils;
+import java.util.stream.Collectors;
 import org.rmqtt.api.config.ConfigScope;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** Decides by the {@code acl_file}, and abstains without one. It denies everything until it is configured. */
+/**
+ * Decides by the table of the client's listener, or else by the {@code acl_file}, and abstains without either. It denies everything
+ * until it is configured.
+ */
 final class FileAuthorizer {
-    private static final Logger LOG = LoggerFactory.getLogger(FileAuthorizer.class);
     private static final Verdict SUBSCRIBES = new Verdict.Known(
             true, "acl_file allows every subscription and filters messages on delivery", false, Verdict.UNTIL_CHANGE);
 
-    /** Null until it is configured; empty without a file. */
-    private volatile Optional<AclFile> rules;
+    private record Rules(
+            Optional<LoadedFile<AclFile>> acl, Map<String, ListenerAccess> listeners, List<LoadedFile<?>> files) {}
 
-    private volatile Map<String, String> digest = Map.of();
-    private volatile String rejection = "";
+    /** Null until it is configured. */
+    private volatile Rules rules;
 
-    /** Guarded by the caller; null if there is none. */
-    private WatchedFile file;
-
-    /** Uses a file, or none for null; changes nothing if it throws an {@link IllegalArgumentException}. */
-    void configure(Path path) {
-        WatchedFile next = path == null ? null : new WatchedFile(path);
-        load(next);
-        file = next;
-    }
-
-    private void load(WatchedFile from) {
-        try {
-            String text = from == null ? null : from.read();
-            rules = Optional.ofNullable(text).map(all -> new AclFile(from.path(), all));
-            digest = text == null
-                    ? Map.of()
-                    : Map.of(
-                            "content",
-                            DigestUtils.sha256Hex(String.join("\n", text.lines().toList())));
-            rejection = "";
-        } catch (IOException e) {
-            throw new IllegalArgumentException(new PasswordFile(from.path()).describe(e), e);
+    /** Reads the files of the settings; changes nothing if it throws an {@link IllegalArgumentException}. */
+    void configure(Table settings, Function<String, Path> paths) {
+        AccessFiles files = new AccessFiles();
+        Optional<LoadedFile<AclFile>> acl = Optional.of(settings.text("acl_file"))
+                .filter(name -> !name.isEmpty())
+                .map(paths)
+                .map(files::acl);
+        Map<String, ListenerAccess> listeners = new HashMap<>();
+        for (Table table : settings.tables("listeners")) {
+            ListenerAccess access =
+                    new ListenerAccess(table, paths, files, paths.apply(settings.text("password_file")));
+            table.texts("names").forEach(name -> listeners.put(name, access));
         }
+        rules = new Rules(acl, listeners, files.all());
     }
 
-    /** Reads the file if it has changed; gives whether the rules have. */
+    private List<LoadedFile<?>> files() {
+        Rules now = rules;
+        return now == null ? List.of() : now.files;
+    }
+
+    Collection<ListenerAccess> listeners() {
+        Rules now = rules;
+        return now == null ? List.of() : now.listeners.values();
+    }
+
+    /** The table of a client's listener. */
+    Optional<ListenerAccess> listenerOf(ClientInfo client) {
+        Rules now = rules;
+        return Optional.ofNullable(
+                now == null ? null : now.listeners.get(client.connection().listener()));
+    }
+
+    /** Reads the files that have changed; gives whether the rules have. */
     boolean reload() {
-        if (file == null || !file.isDue()) {
-            return false;
+        boolean hasChanged = false;
+        for (LoadedFile<?> file : files()) {
+            hasChanged |= file.reload();
         }
-        try {
-            load(file);
-            LOG.info("Reloaded ACL file {}", file.path());
-            return true;
-        } catch (IllegalArgumentException e) {
-            rejection = "The previous rules remain in effect: " + e.getMessage();
-            LOG.error("{}", rejection);
-            return false;
-        }
+        return hasChanged;
     }
 
     /** Why an edit is not in force; empty if it is. */
     String rejection() {
-        return rejection;
+        return files().stream()
+                .map(LoadedFile::rejection)
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
     }
 
-    Verdict authorize(ClientInfo client, Authorizer.Action action, String topic) {
-        Optional<AclFile> now = rules;
+    Verdict authorize(ClientInfo client, Authorizer.Action action, String topic, boolean retain) {
+        Rules now = rules;
         if (now == null) {
             return new Verdict.Unavailable("acl_file failed to load", true);
         }
-        return now.map(acl -> action == Authorizer.Action.SUBSCRIBE ? SUBSCRIBES : acl.publish(client, topic))
+        ListenerAccess listener = now.listeners.get(client.connection().listener());
+        if (listener != null) {
+            return listener.authorize(client, action, topic, retain);
+        }
+        return now.acl
+                .map(acl -> action == Authorizer.Action.SUBSCRIBE
+                        ? SUBSCRIBES
+                        : acl.content().publish(client, topic))
                 .orElse(new Verdict.Abstain(Verdict.UNTIL_CHANGE));
     }
 
-    Authorizer.Stance stance(Authorizer.Action action) {
-        Optional<AclFile> now = rules;
-        if (now != null && now.isEmpty()) {
+    Authorizer.Stance stance(ClientInfo client, Authorizer.Action action) {
+        Rules now = rules;
+        if (now == null) {
+            return Authorizer.Stance.DECIDES;
+        }
+        ListenerAccess listener = now.listeners.get(client.connection().listener());
+        if (listener != null) {
+            return listener.stance(action);
+        }
+        if (now.acl.isEmpty()) {
             return Authorizer.Stance.ABSTAINS;
         }
-        return now != null && action == Authorizer.Action.SUBSCRIBE
-                ? Authorizer.Stance.ALLOWS
-                : Authorizer.Stance.DECIDES;
+        return action == Authorizer.Action.SUBSCRIBE ? Authorizer.Stance.ALLOWS : Authorizer.Stance.DECIDES;
     }
 
     Predicate<String> readable(ClientInfo client) {
-        Optional<AclFile> now = rules;
-        return now == null
-                ? topic -> false
-                : now.map(acl -> acl.readable(client)).orElse(null);
+        Rules now = rules;
+        if (now == null) {
+            return topic -> false;
+        }
+        ListenerAccess listener = now.listeners.get(client.connection().listener());
+        return listener != null
+                ? listener.readable(client)
+                : now.acl.map(acl -> acl.content().readable(client)).orElse(null);
     }
 
-    /** The file is edited by hand; nodes only compare it. */
+    private Map<String, String> digests() {
+        List<LoadedFile<?>> files = files();
+        return files.isEmpty()
+                ? Map.of()
+                : Map.of("content", files.stream().map(LoadedFile::digest).collect(Collectors.joining(" ")));
+    }
+
+    /** The files are edited by hand; nodes only compare them. */
     ConfigScope scope() {
         return new ConfigScope() {
             @Override
@@ -107,7 +138,7 @@ final class FileAuthorizer {
 
             @Override
             public Map<String, String> values() {
-                return digest;
+                return digests();
             }
 
             @Override

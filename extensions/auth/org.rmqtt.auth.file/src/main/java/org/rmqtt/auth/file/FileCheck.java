@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.SettingsCheck;
@@ -15,16 +17,34 @@ import org.rmqtt.api.tls.FileChecks;
 final class FileCheck implements SettingsCheck {
     @Override
     public List<Finding> check(Table settings) {
-        return settings.text("password_file").isBlank()
-                ? List.of(Finding.invalid("password_file", "password_file is empty"))
-                : List.of();
+        List<Finding> found = new ArrayList<>();
+        if (settings.text("password_file").isBlank()) {
+            found.add(Finding.invalid("password_file", "password_file is empty"));
+        }
+        Set<String> names = new HashSet<>();
+        for (Table table : settings.tables("listeners")) {
+            String key = table.path() + "names";
+            table.texts("names").stream()
+                    .filter(name -> !names.add(name))
+                    .forEach(name -> found.add(Finding.invalid(key, key + ": listener " + name + " has two tables")));
+        }
+        return found;
     }
 
     @Override
     public List<Finding> checkUsable(Table settings, Function<String, Path> files) {
-        List<Finding> found = new ArrayList<>(new FileChecks(settings, files)
-                .read("acl_file", new FileAuthorizer()::configure)
-                .findings());
+        AccessFiles access = new AccessFiles();
+        List<Finding> found = new ArrayList<>(
+                new FileChecks(settings, files).read("acl_file", access::acl).findings());
+        for (Table table : settings.tables("listeners")) {
+            FileChecks checks = new FileChecks(table, files)
+                    .read("acl_file", access::acl)
+                    .read("dynamic_security_file", access::dynamicSecurity);
+            if (!table.text("password_file").equals(settings.text("password_file"))) {
+                checks.read("password_file", access::passwords);
+            }
+            found.addAll(checks.findings());
+        }
         Path passwords = files.apply(settings.text("password_file"));
         try {
             WatchedFile.text(passwords);
