@@ -4,7 +4,9 @@ import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -12,6 +14,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -78,6 +81,14 @@ public final class SysTopic implements BrokerListener, PluginFigures {
                         + " expires.")
         @Takes(value = Takes.Form.DURATION, from = "0", to = "49640d")
         String message__expiry__interval() default "5m";
+
+        /** Whose topics. */
+        @AttributeDefinition(
+                name = "Topic names",
+                description = "`rmqtt` publishes metrics and events below `$SYS/brokers/<node>/`. `mosquitto` publishes"
+                        + " retained metrics below `$SYS/broker/`, and is meant for a standalone node.")
+        @Takes(words = {"rmqtt", "mosquitto", "both"})
+        String topic__names() default "rmqtt";
     }
 
     private final BrokerRuntime runtime;
@@ -89,14 +100,27 @@ public final class SysTopic implements BrokerListener, PluginFigures {
         thread.setDaemon(true);
         return thread;
     });
+    private final long startNanos = System.nanoTime();
+
+    /** Confined to the timer, as is the next field. */
+    private final MosquittoMetrics mosquitto;
+
+    /** The last payload of each of Mosquitto's topics. */
+    private final Map<String, String> retained = new HashMap<>();
+
     private ScheduledFuture<?> figures;
     private volatile Wanted wanted;
 
-    private record Wanted(QoS qos, Duration interval, long expirySeconds) {}
+    private record Wanted(QoS qos, Duration interval, long expirySeconds, String names) {}
 
     /** Publishes from now on. */
     @Activate
-    public SysTopic(@Reference BrokerRuntime runtime, Map<String, Object> properties) {
+    public SysTopic(BundleContext context, @Reference BrokerRuntime runtime, Map<String, Object> properties) {
+        this(Objects.requireNonNullElse(context.getProperty("rmqtt.version"), "unknown"), runtime, properties);
+    }
+
+    SysTopic(String version, BrokerRuntime runtime, Map<String, Object> properties) {
+        this.mosquitto = new MosquittoMetrics(version);
         this.runtime = runtime;
         apply(wanted(properties));
     }
@@ -117,7 +141,8 @@ public final class SysTopic implements BrokerListener, PluginFigures {
         return new Wanted(
                 QoS.of(config.publish__qos()),
                 ConfigValues.parseDuration(config.publish__interval()),
-                expiry == 0 ? MessageProperties.NO_EXPIRY : expiry);
+                expiry == 0 ? MessageProperties.NO_EXPIRY : expiry,
+                config.topic__names());
     }
 
     private synchronized void apply(Wanted now) {
@@ -126,6 +151,8 @@ public final class SysTopic implements BrokerListener, PluginFigures {
             figures.cancel(false);
         }
         long nanos = now.interval().toNanos();
+        // health checks expect Mosquitto's topics as soon as the listeners are open
+        timer.execute(this::publishMosquittoMetrics);
         figures = timer.scheduleAtFixedRate(this::publishFigures, nanos, nanos, TimeUnit.NANOSECONDS);
         LOG.info(
                 "Publishing metrics to $SYS topics every {} s, QoS {}",
@@ -142,6 +169,24 @@ public final class SysTopic implements BrokerListener, PluginFigures {
     private void publishFigures() {
         publish("stats", runtime.gauges());
         publish("metrics", runtime.counters());
+        publishMosquittoMetrics();
+    }
+
+    /** Publishes the values that have changed, or deletes them all once they are switched off. */
+    private void publishMosquittoMetrics() {
+        if (wanted.names().equals("rmqtt")) {
+            retained.keySet().removeIf(topic -> send("$SYS/broker/" + topic, "", true));
+            return;
+        }
+        Runtime jvm = Runtime.getRuntime();
+        long uptimeMillis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        mosquitto
+                .sample(runtime.counters(), runtime.gauges(), uptimeMillis, jvm.totalMemory() - jvm.freeMemory())
+                .forEach((topic, value) -> {
+                    if (!value.equals(retained.get(topic)) && send("$SYS/broker/" + topic, value, true)) {
+                        retained.put(topic, value);
+                    }
+                });
     }
 
     @Override
@@ -175,24 +220,32 @@ public final class SysTopic implements BrokerListener, PluginFigures {
         return clientId.replace('+', '_').replace('#', '_');
     }
 
-    /** Waits until the message is on its way, so that events do not come faster than they can be routed. */
     private void publish(String topic, Map<String, ?> payload) {
+        if (!wanted.names().equals("mosquitto")) {
+            send("$SYS/brokers/" + runtime.nodeId() + "/" + topic, gson.toJson(payload), false);
+        }
+    }
+
+    /** Waits until the message is on its way, so that events do not come faster than they can be routed. */
+    private boolean send(String topic, String payload, boolean retain) {
         Wanted now = wanted;
         try {
             // a long client identifier may make the topic longer than MQTT allows
             Message message = new Message(
-                    "$SYS/brokers/" + runtime.nodeId() + "/" + topic,
-                    gson.toJson(payload).getBytes(StandardCharsets.UTF_8),
+                    topic,
+                    payload.getBytes(StandardCharsets.UTF_8),
                     now.qos(),
-                    false,
-                    MessageProperties.NONE.withExpiry(now.expirySeconds()),
+                    retain,
+                    retain ? MessageProperties.NONE : MessageProperties.NONE.withExpiry(now.expirySeconds()),
                     new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), "system", null, null),
                     System.currentTimeMillis());
             runtime.publish(message).toCompletableFuture().join();
             published.increment();
+            return true;
         } catch (CompletionException | RejectedExecutionException | IllegalArgumentException e) {
             failed.increment();
             LOG.debug("Failed to publish to {}", topic, e);
+            return false;
         }
     }
 

@@ -33,7 +33,7 @@ import org.rmqtt.api.security.ClientInfo;
 class SysTopicTest {
     private final BlockingQueue<Message> published = new LinkedBlockingQueue<>();
     private volatile Supplier<CompletableFuture<Boolean>> outcome = () -> CompletableFuture.completedFuture(true);
-    private final SysTopic plugin = new SysTopic(runtime(), Map.of("publish_interval", "1d"));
+    private final SysTopic plugin = new SysTopic("1.0", runtime(), Map.of("publish_interval", "1d"));
 
     private BrokerRuntime runtime() {
         return (BrokerRuntime) Proxy.newProxyInstance(
