@@ -135,6 +135,11 @@ public final class Parcel {
         load.settle(this, Meters.Count.SENT);
     }
 
+    /** The link does not send it by this route. */
+    public void filtered() {
+        load.settle(this, Meters.Count.FILTERED);
+    }
+
     /** It has been at the other side already. */
     public void looped() {
         load.settle(this, Meters.Count.LOOPED);

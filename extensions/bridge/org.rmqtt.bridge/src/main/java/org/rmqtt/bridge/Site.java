@@ -15,6 +15,9 @@ import org.rmqtt.api.config.ConfigFile;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
@@ -153,6 +156,13 @@ public final class Site {
         if (feed != null) {
             feed.addRetained(filters);
         }
+    }
+
+    /** Publishes a retained message about the bridge on this broker. The bridge itself does not forward it. */
+    public void publishState(String topic, byte[] payload) {
+        Origin origin = new Origin(Origin.Kind.SYSTEM, runtime.nodeId(), name(), null, null);
+        runtime.publish(trail.mark(new Message(
+                topic, payload, QoS.AT_LEAST_ONCE, true, MessageProperties.NONE, origin, System.currentTimeMillis())));
     }
 
     /** The broker's retained message of a topic. */

@@ -18,17 +18,15 @@ record InRule(
         Integer localQos,
         Boolean retain,
         boolean takesEmpty,
-        Mapping mapping) {
+        Mapping mapping,
+        List<String> shadows) {
 
     static List<InRule> of(Table bridge, boolean withEntries) {
         return Stream.concat(
                         bridge.tables("entries").stream()
                                 .filter(entry -> withEntries)
                                 .map(InRule::ofEntry),
-                        bridge.texts("topics").stream()
-                                .map(TopicLine::parse)
-                                .filter(TopicLine::isIn)
-                                .map(InRule::ofLine))
+                        TopicMap.of(bridge, false).stream().map(InRule::ofLine))
                 .toList();
     }
 
@@ -41,27 +39,17 @@ record InRule(
                 entry.number("local.qos"),
                 entry.flag("local.retain"),
                 entry.flag("local.allow_empty_forward"),
-                Mapping.of(entry));
+                Mapping.of(entry),
+                List.of());
     }
 
-    private static InRule ofLine(TopicLine line) {
-        TopicFilter filter =
-                TopicFilter.parse(line.remotePrefix() + line.pattern()).orElseThrow();
-        return new InRule(
-                filter,
-                line.qos().value(),
-                remote -> exchange(remote, line.remotePrefix(), line.localPrefix()),
-                null,
-                null,
-                true,
-                Mapping.NONE);
+    private static InRule ofLine(TopicMap map) {
+        TopicFilter filter = TopicFilter.parse(map.filter()).orElseThrow();
+        return new InRule(filter, map.line().qos().value(), map::remap, null, null, true, Mapping.NONE, map.shadows());
     }
 
-    /** {@code a/#} matches {@code a}, which is shorter than its prefix. */
-    static String exchange(String topic, String prefix, String newPrefix) {
-        return topic.startsWith(prefix)
-                ? newPrefix + topic.substring(prefix.length())
-                : newPrefix.replaceFirst("/$", "");
+    boolean matches(String remoteTopic) {
+        return Topics.matches(filter.filter(), remoteTopic) && !TopicMap.isShadowed(shadows, remoteTopic);
     }
 
     /** Whether a subscription to this brings all that another rule wants. */

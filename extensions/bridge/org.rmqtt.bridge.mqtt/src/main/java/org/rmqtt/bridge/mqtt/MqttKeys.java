@@ -44,6 +44,9 @@ public final class MqttKeys {
                 @Key(name = "username"),
                 @Key(name = "password"),
                 @Key(name = "root_cert"),
+                @Key(name = "public_roots", type = boolean.class, absent = "true"),
+                @Key(name = "verify_hostname", type = boolean.class, absent = "true"),
+                @Key(name = "min_tls_version", absent = "1.2", takes = @Takes(words = {"1.2", "1.3"})),
                 @Key(name = "client_cert"),
                 @Key(name = "client_key"),
                 @Key(name = "client_key_password"),
@@ -95,6 +98,12 @@ public final class MqttKeys {
                                         expected = "a protocol name such as mqtt")),
                 @Key(name = "max_qos", type = int.class, absent = "2", takes = @Takes(from = "0", to = "2")),
                 @Key(name = "try_private", type = boolean.class, absent = "true"),
+                @Key(name = "remap_as_mosquitto", type = boolean.class, absent = "false"),
+                @Key(name = "outgoing_retain", type = boolean.class, absent = "true"),
+                @Key(
+                        name = "notification_topic",
+                        takes = @Takes(check = TopicName.class, expected = "a topic without wildcards")),
+                @Key(name = "notifications_local_only", type = boolean.class, absent = "false"),
                 @Key(name = "sync_retained", type = boolean.class, absent = "true"),
                 @Key(name = "message_channel_capacity", type = int.class, takes = @Takes(from = "1", to = MANY)),
                 @Key(

@@ -68,6 +68,7 @@ final class MqttLink implements Link {
     private final Transport transport;
     private final TwoWayRetained retained;
     private final LoopGuard loops;
+    private final Notifications notifications;
     /** Whether it says, as mosquitto's bridges do, that it wants nothing back of its own and RETAIN as it is. */
     private volatile boolean isPrivate;
 
@@ -85,6 +86,7 @@ final class MqttLink implements Link {
         clientId = Packets.clientId(site);
         isV5 = settings.text("mqtt_ver").equals("v5");
         transport = new Transport(ServerUrl.of(settings));
+        notifications = new Notifications(site);
         retained = new TwoWayRetained(site, clientId);
         sending = new Sending(site, isV5, retained);
         loops = new LoopGuard(site, sending.hasRules(), isFetchedFrom);
@@ -100,13 +102,15 @@ final class MqttLink implements Link {
     @Override
     public void open() throws Exception {
         boolean isClean = site.isTest() || Packets.isClean(settings, isV5);
+        notifications.publishLocally(false);
         try {
             if (!hasOpened && !isClean) {
                 prepareSession();
             }
             hasOpened = true;
             retained.begin();
-            connect(isClean);
+            connect(isClean, true);
+            notifications.publishLocally(true);
             retained.connected();
         } catch (ExecutionException | TimeoutException e) {
             if (!transport.isTls() && !line.hasConnAck) {
@@ -120,7 +124,7 @@ final class MqttLink implements Link {
     private void prepareSession() throws Exception {
         if (sending.hasRules() && !receiving.hasRules()) {
             // nothing waits there for this bridge, so a clean start ends what is open
-            connect(true);
+            connect(true, false);
             close();
         }
         SubscriptionFile file = new SubscriptionFile(site.dataDir(), settings.text("server"), clientId);
@@ -132,12 +136,13 @@ final class MqttLink implements Link {
         }
     }
 
-    private void connect(boolean isClean) throws Exception {
+    private void connect(boolean isClean, boolean notifies) throws Exception {
         InetAddress address = InetAddress.getByName(transport.server().host());
         long millis = settings.duration("connect_timeout").toMillis();
         int keepAlive = (int) settings.duration("keepalive").toSeconds();
         List<ChannelHandler> handlers = transport.handlers(site);
-        Line next = new Line(Packets.connect(site, clientId, isClean, loops.isUpgraded()), keepAlive);
+        Line next = new Line(
+                Packets.connect(site, clientId, isClean, loops.isUpgraded(), notifications), keepAlive, notifies);
         handlers.addAll(isPrivate && !loops.isUpgraded() ? List.of(new PrivateBit()) : List.of());
         // a packet is held whole, and then copied
         handlers.addAll(
@@ -195,6 +200,7 @@ final class MqttLink implements Link {
 
     @Override
     public void close() {
+        notifications.publishLocally(false);
         if (loop != null) {
             Line ending = line;
             sending.flush();
@@ -230,13 +236,15 @@ final class MqttLink implements Link {
         private final Inlet inlet = site.inlet();
         private final MqttMessage connect;
         private final int keepAlive;
+        private final boolean notifies;
         /** Null until it is accepted. */
         private Channel channel;
 
         private boolean isOver;
         private boolean wasActive;
 
-        Line(MqttMessage connect, int keepAlive) {
+        Line(MqttMessage connect, int keepAlive, boolean notifies) {
+            this.notifies = notifies;
             this.connect = connect;
             this.keepAlive = keepAlive;
         }
@@ -296,13 +304,19 @@ final class MqttLink implements Link {
                                 TimeUnit.MILLISECONDS);
             }
             sending.connected(channel, ack);
+            CompletableFuture<Void> notified = notifies
+                    ? notifications.connected(channel, ack.properties())
+                    : CompletableFuture.completedFuture(null);
             receiving
                     .connected(channel, inlet, ack, isV5 || isPrivate && loops.isUpgraded())
-                    .thenRun(() -> ready.complete(null));
+                    .runAfterBoth(notified, () -> ready.complete(null));
         }
 
         private void answered(
                 MqttMessageType type, MqttPubReplyMessageVariableHeader answer, ChannelHandlerContext context) {
+            if (type == MqttMessageType.PUBACK && notifications.takePubAck(answer.messageId())) {
+                return;
+            }
             try {
                 sending.answered(type, answer);
             } catch (IOException e) {
@@ -374,6 +388,9 @@ final class MqttLink implements Link {
             }
             CompletableFuture<Void> closed = new CompletableFuture<>();
             channel.closeFuture().addListener(done -> closed.complete(null));
+            if (notifies && channel.isActive()) {
+                notifications.disconnecting(channel);
+            }
             return receiving
                     .finish()
                     .thenRun(() -> channel.writeAndFlush(MqttMessage.DISCONNECT))

@@ -12,7 +12,13 @@ import org.rmqtt.bridge.Route;
 import org.rmqtt.bridge.settings.Placeholders;
 
 /** What an entry or a line of {@code topics} publishes there; {@code retain} is null for that of the message. The bridge also fetches retained messages for the topics of a two-way rule, and {@link TwoWayRetained} sends the local ones. */
-record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> qos, Boolean retain, boolean isTwoWay) {
+record OutRule(
+        Route route,
+        Function<Parcel, String> topic,
+        UnaryOperator<QoS> qos,
+        Boolean retain,
+        boolean isTwoWay,
+        List<String> shadows) {
     static List<OutRule> of(Table bridge, boolean withEntries) {
         boolean syncs = bridge.flag("sync_retained");
         List<InRule> inbound = InRule.of(bridge, !withEntries);
@@ -20,10 +26,8 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                         bridge.tables("entries").stream()
                                 .filter(entry -> withEntries)
                                 .map(entry -> ofEntry(entry, syncs)),
-                        bridge.texts("topics").stream()
-                                .map(TopicLine::parse)
-                                .filter(TopicLine::isOut)
-                                .map(line -> ofLine(line, syncs)))
+                        TopicMap.of(bridge, true).stream()
+                                .map(map -> ofLine(map, syncs, bridge.flag("outgoing_retain"))))
                 .map(rule -> rule.withInbound(inbound))
                 .toList();
     }
@@ -37,16 +41,18 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                 parcel -> topic.fill(parcel::value),
                 its -> qos == null ? its : QoS.of(qos),
                 retain,
-                false);
+                false,
+                List.of());
     }
 
-    private static OutRule ofLine(TopicLine line, boolean syncs) {
+    private static OutRule ofLine(TopicMap map, boolean syncs, boolean retains) {
         return new OutRule(
-                new Route(line.localPrefix() + line.pattern(), syncs, 0, false),
-                parcel -> InRule.exchange(parcel.topic(), line.localPrefix(), line.remotePrefix()),
-                line.qos()::min,
-                null,
-                false);
+                new Route(map.filter(), syncs, 0, false),
+                parcel -> map.remap(parcel.topic()),
+                map.line().qos()::min,
+                retains ? null : Boolean.FALSE,
+                false,
+                map.shadows());
     }
 
     private OutRule withInbound(List<InRule> inbound) {
@@ -60,7 +66,8 @@ record OutRule(Route route, Function<Parcel, String> topic, UnaryOperator<QoS> q
                         topic,
                         qos,
                         retain,
-                        true)
+                        true,
+                        shadows)
                 : this;
     }
 }

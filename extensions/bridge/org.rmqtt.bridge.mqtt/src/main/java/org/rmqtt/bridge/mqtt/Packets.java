@@ -50,7 +50,8 @@ final class Packets {
     }
 
     /** An upgraded CONNECT is one of MQTT 5 that asks for what the settings of MQTT 3 say. */
-    static MqttMessage connect(Site site, String clientId, boolean isClean, boolean isUpgraded) {
+    static MqttMessage connect(
+            Site site, String clientId, boolean isClean, boolean isUpgraded, Notifications notifications) {
         Table settings = site.settings();
         MqttVersion version =
                 switch (settings.text("mqtt_ver")) {
@@ -80,6 +81,7 @@ final class Packets {
         put(properties, MqttProperties.RECEIVE_MAXIMUM, settings.number("v5.receive_maximum"));
         put(properties, MqttProperties.MAXIMUM_PACKET_SIZE, Math.min(LARGEST, settings.size("v5.maximum_packet_size")));
         put(properties, MqttProperties.TOPIC_ALIAS_MAXIMUM, settings.number("v5.topic_alias_maximum"));
+        notifications.addWill(connect);
         String will = version == MqttVersion.MQTT_5 ? "v5.last_will." : "v4.last_will.";
         if (settings.has(will + "topic")) {
             String text = settings.text(will + "message");

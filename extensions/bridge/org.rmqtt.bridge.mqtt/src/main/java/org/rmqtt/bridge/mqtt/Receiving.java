@@ -28,7 +28,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.bridge.Arrival;
 import org.rmqtt.bridge.Inlet;
 import org.rmqtt.bridge.Site;
@@ -238,7 +237,7 @@ final class Receiving {
         Arrival arrival = inlet.arrival(topic, ByteBufUtil.getBytes(packet.payload()), clientId);
         arrival.byMqtt(Packets.of(properties), settings.has("username") ? settings.text("username") : null, server);
         carriers.forEach((rule, carrier) -> {
-            if (Topics.matches(rule.filter().filter(), topic)
+            if (rule.matches(topic)
                     && (ids.isEmpty() || ids.contains(carrier.subscriptionId()))
                     && (rule.takesEmpty() || arrival.payload().length > 0)) {
                 take(

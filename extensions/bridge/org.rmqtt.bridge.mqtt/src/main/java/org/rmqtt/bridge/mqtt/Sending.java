@@ -159,6 +159,10 @@ final class Sending {
     synchronized boolean send(Parcel parcel) {
         OutRule rule = rules.get(parcel.route());
         Message message = parcel.message();
+        if (TopicMap.isShadowed(rule.shadows(), message.topic())) {
+            parcel.filtered();
+            return true;
+        }
         Flight flight = parcel.note() instanceof Flight noted && flights.get(noted.packetId) == noted ? noted : null;
         QoS qos = flight == null ? rule.qos().apply(message.qos()).min(mostQos) : flight.qos();
         if (qos == QoS.EXACTLY_ONCE && mayHaveLeftovers && leftovers == 0) {

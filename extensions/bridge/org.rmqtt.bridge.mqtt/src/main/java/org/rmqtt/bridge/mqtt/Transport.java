@@ -15,9 +15,13 @@ import io.netty.handler.codec.http.websocketx.WebSocketFrame;
 import io.netty.handler.ssl.SslHandler;
 import java.util.ArrayList;
 import java.util.List;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import org.rmqtt.api.config.Table;
 import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.tls.ClientTls;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.bridge.Site;
 import org.rmqtt.bridge.settings.ServerUrl;
 
@@ -44,12 +48,18 @@ record Transport(ServerUrl server) {
     List<ChannelHandler> handlers(Site site) {
         List<ChannelHandler> handlers = new ArrayList<>();
         if (isTls()) {
-            SSLEngine engine = site.tls("root_cert").createSSLEngine(server.host(), port());
+            SSLEngine engine = context(site).createSSLEngine(server.host(), port());
             engine.setUseClientMode(true);
             SSLParameters parameters = engine.getSSLParameters();
             parameters.setApplicationProtocols(site.settings().texts("alpn").toArray(String[]::new));
             if (HostAlias.isNeeded(server.host())) {
                 parameters.setServerNames(List.of(HostAlias.serverName(server.host())));
+            }
+            if (site.settings().flag("verify_hostname")) {
+                parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            }
+            if (site.settings().text("min_tls_version").equals("1.3")) {
+                parameters.setProtocols(new String[] {"TLSv1.3"});
             }
             engine.setSSLParameters(parameters);
             handlers.add(new SslHandler(engine));
@@ -62,6 +72,24 @@ record Transport(ServerUrl server) {
                     new Frames()));
         }
         return handlers;
+    }
+
+    /** A context that trusts public CAs always verifies the host name. */
+    private static SSLContext context(Site site) {
+        Table settings = site.settings();
+        if (settings.flag("public_roots")) {
+            return site.tls("root_cert");
+        }
+        if (!settings.has("root_cert")) {
+            throw new IllegalArgumentException("public_roots = false requires root_cert");
+        }
+        KeyMaterial own = settings.has("client_cert")
+                ? KeyMaterial.read(
+                        site.file(settings.text("client_cert")),
+                        site.file(settings.text(settings.has("client_key") ? "client_key" : "client_cert")),
+                        settings.text("client_key_password"))
+                : null;
+        return ClientTls.context(site.file(settings.text("root_cert")), own);
     }
 
     private WebSocketClientProtocolConfig handshake(Site site) {
