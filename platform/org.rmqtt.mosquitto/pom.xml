@@ -11,15 +11,20 @@
   </parent>
   <artifactId>org.rmqtt.mosquitto</artifactId>
   <name>RMQTT import from Mosquitto</name>
-  <description>Converts Mosquitto's configuration and copies its retained messages.</description>
+  <description>Converts Mosquitto's configuration and copies its sessions and messages.</description>
 
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.auth.file</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.bridge.mqtt</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.config</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.state</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.wire</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>org.osgi</groupId><artifactId>osgi.annotation</artifactId><scope>provided</scope></dependency>
+    <dependency><groupId>org.bouncycastle</groupId><artifactId>bcprov-jdk18on</artifactId><version>${bouncycastle.version}</version><scope>test</scope></dependency>
+    <dependency><groupId>commons-codec</groupId><artifactId>commons-codec</artifactId><version>${commons-codec.version}</version><scope>test</scope></dependency>
     <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>io.netty</groupId><artifactId>netty-codec-mqtt</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>

@@ -1,11 +1,14 @@
 package org.rmqtt.launcher;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.launcher.startup.BundleClasses;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
@@ -23,6 +26,9 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
             "org.rmqtt.api-",
             "org.rmqtt.wire-",
             "org.rmqtt.bridge.mqtt-",
+            "org.rmqtt.auth.file-",
+            "org.rmqtt.state-",
+            "gson-",
             "protobuf-java-",
             "netty-common-",
             "netty-buffer-",
@@ -34,12 +40,18 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
         CommandSpec spec = CommandSpec.create().name("import");
         spec.usageMessage()
                 .description(
-                        "Converts Mosquitto's configuration, and copies the retained messages of the running Mosquitto. Exit code: 0 complete, 1 something was not carried over, 2 error.");
+                        "Converts Mosquitto's configuration, and copies its sessions and retained messages. Exit code: 0 complete, 1 something was not carried over, 2 error.");
         parameter(spec, "0", "BROKER", "The other broker: mosquitto.");
         parameter(spec, "1", "FILE", "Its configuration file.");
         option(spec, "--out", "DIR", "The directory for the new configuration. Default: imported.");
-        option(spec, "--data-dir", "DIR", "The data directory that receives the retained messages. Default: data/1.");
-        option(spec, "--force", null, "Overwrites configuration files. Existing session storage is never overwritten.");
+        option(spec, "--data-dir", "DIR", "The data directory that receives them. Default: data/1.");
+        option(
+                spec,
+                "--force",
+                null,
+                "Overwrites configuration files. Session storage that a broker has used is never overwritten.");
+        option(spec, "--db", "FILE", "The mosquitto.db of the stopped Mosquitto. Default: the one that FILE names.");
+        option(spec, "--no-sessions", null, "Does not copy sessions and their queued messages.");
         option(spec, "--no-retained", null, "Does not copy retained messages.");
         option(
                 spec,
@@ -105,6 +117,8 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         LogSetup.begin();
+        // without a configuration, Logback prints the debug lines of every library
+        ((Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME)).setLevel(Level.WARN);
         BundleClasses classes = new BundleClasses(BUNDLES);
         classes.read("mosquitto-import.jar");
         return classes.run("org.rmqtt.mosquitto.ImportTool", arguments, out, err);

@@ -1,144 +1,159 @@
 package org.rmqtt.mosquitto;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Files;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.StringJoiner;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The configuration that is equivalent to Mosquitto's, and what it lacks. */
 final class Conversion {
-    /** The contents by relative path. */
-    final Map<String, byte[]> files = new TreeMap<>();
+    static final String BRIDGE_PLUGIN = "rmqtt-bridge-egress-mqtt";
 
-    /** What was not carried over, each with file and line. */
-    final Set<String> omissions = new LinkedHashSet<>();
+    private static final Pattern TOKEN = Pattern.compile("(?m)^http_bearer_token = \"([0-9a-f]{48})\"$");
 
     /** The addresses at which Mosquitto listens, those without TLS first. */
     final Set<String> urls = new TreeSet<>();
 
-    private final MosquittoConfig config;
-    private final List<String> plugins = new ArrayList<>(List.of("rmqtt-shared-subscription", "rmqtt-http-api"));
+    /** The names of the new bridges by Mosquitto's local client ids. */
+    final Map<String, String> bridges = new HashMap<>();
 
-    Conversion(MosquittoConfig config) throws IOException {
+    final AccessConversion access;
+
+    private final MosquittoConfig config;
+    private final Output output;
+
+    /** {@code storedClientIds} are those of {@code mosquitto.db}. */
+    Conversion(MosquittoConfig config, Set<String> storedClientIds, Output output) throws IOException {
         this.config = config;
-        config.unknown.forEach(option -> omissions.add(option.describe("unknown option")));
-        Map<String, Option> accessFiles = access();
+        this.output = output;
+        config.unknown.forEach(option -> output.omissions.add(option.describe("unknown option")));
+        access = new AccessConversion(config, output);
         StringBuilder listeners = new StringBuilder();
         int number = 0;
         for (Section section : config.activeListeners()) {
-            ListenerConversion listener = new ListenerConversion(config, section, omissions);
-            listeners.append(listener.convert(++number, accessFiles));
+            ListenerConversion listener = new ListenerConversion(config, section, output);
+            listeners.append(listener.convert(++number, access));
             listener.url().ifPresent(urls::add);
         }
         if (listeners.isEmpty()) {
             throw new IOException("Mosquitto listens only on Unix sockets, which are not supported");
         }
-        if (!config.bridges.isEmpty()) {
-            plugin(
-                    "rmqtt-bridge-egress-mqtt",
-                    config.bridges.stream()
-                            .map(bridge -> BridgeConversion.convert(bridge, omissions))
-                            .collect(Collectors.joining("\n")));
-        }
-        files.put(
+        access.finish();
+        bridges(storedClientIds);
+        httpApi();
+        output.files.put(
                 "rmqtt.toml",
                 ("# Converted from Mosquitto's configuration by rmqttd import.\n" + broker() + listeners)
                         .getBytes(UTF_8));
-        Stream.of(List.of(config.global), config.listeners, config.bridges)
-                .flatMap(List::stream)
+        config.sections()
+                .flatMap(Section::converted)
+                .filter(option -> option.name().matches("include_dir|.*(file|capath)") && option.isRelocated())
+                .filter(option -> !option.name().matches("pid_file|persistence_file"))
+                .forEach(option -> output.notes.add(option.describe("found as " + option.path())));
+        config.sections()
                 .flatMap(Section::unconverted)
-                .forEach(option -> omissions.add(option.describe("no equivalent")));
+                .forEach(option -> output.omissions.add(option.describe("no equivalent")));
     }
 
-    private void plugin(String name, Object toml) {
-        plugins.add(name);
-        files.put("plugins/" + name + ".toml", toml.toString().getBytes(UTF_8));
-    }
-
-    /** Copies the first password file and the first ACL file; returns them by option name. */
-    private Map<String, Option> access() throws IOException {
-        Map<String, Option> first = new TreeMap<>();
-        for (Section listener : config.activeListeners()) {
-            config.securityOf(listener)
-                    .all("password_file", "acl_file")
-                    .forEach(option -> first.putIfAbsent(option.name(), option));
+    private void bridges(Set<String> storedClientIds) throws IOException {
+        StringJoiner tables = new StringJoiner("\n");
+        for (Section section : config.bridges) {
+            BridgeConversion bridge = new BridgeConversion(section, bridges.values(), storedClientIds, output);
+            tables.add(bridge.convert());
+            bridges.put(bridge.localClientId(), bridge.name);
         }
-        plugin(
-                "rmqtt-acl",
+        if (!config.bridges.isEmpty()) {
+            output.plugin(BRIDGE_PLUGIN, tables);
+        }
+    }
+
+    /** Without a token, every local program could read and publish. A repeated import keeps the token. */
+    private void httpApi() throws IOException {
+        Path file = output.directory.resolve("plugins/rmqtt-http-api.toml");
+        Matcher earlier = TOKEN.matcher(Files.isRegularFile(file) ? Files.readString(file, ISO_8859_1) : "");
+        byte[] random = new byte[24];
+        new SecureRandom().nextBytes(random);
+        output.plugin(
+                "rmqtt-http-api",
                 new TomlText()
-                        .set("disconnect_if_pub_rejected", false)
                         .set(
-                                "rules",
-                                List.of(
-                                        List.of("deny", "all", "publish", List.of("$SYS/#")),
-                                        List.of("allow", "all"))));
-        if (first.isEmpty()) {
-            return first;
-        }
-        TomlText toml = new TomlText().set("password_file", "passwd");
-        files.put("passwd", new byte[0]);
-        for (Option option : first.values()) {
-            if (!Files.isRegularFile(option.path()) || !Files.isReadable(option.path())) {
-                throw option.invalid(option.path() + " is not a readable file");
-            }
-            String copy = option.name().equals("acl_file") ? "acl" : "passwd";
-            files.put(copy, Files.readAllBytes(option.path()));
-            toml.set(option.name(), copy);
-        }
-        if (!first.containsKey("password_file")) {
-            omissions.add(first.get("acl_file")
-                    .describe("a user name now needs a password or a certificate; add users with rmqttd passwd"));
-        }
-        if (first.containsKey("acl_file") && !config.bridges.isEmpty()) {
-            omissions.add(first.get("acl_file").describe("it does not restrict the bridges"));
-        }
-        plugin("rmqtt-auth-file", toml);
-        return first;
+                                "http_bearer_token",
+                                earlier.find()
+                                        ? earlier.group(1)
+                                        : HexFormat.of().formatHex(random)));
+        output.notes.add("the HTTP API and the dashboard listen on 127.0.0.1:6060, and require the token in " + file);
     }
 
     private TomlText broker() {
         Section global = config.global;
-        // the service manager and the session storage make these unnecessary
-        global.all("pid_file", "persistence_file", "persistence_location", "autosave_interval", "autosave_on_changes");
-        global.get("persistence", "retained_persistence")
-                .filter(option -> !option.flag())
-                .ifPresent(option -> omissions.add(
-                        option.describe("sessions are persisted unless you disable rmqtt-session-storage")));
+        // the service manager, the session storage and the log make these unnecessary
+        global.all("pid_file", "autosave_interval", "autosave_on_changes", "retry_interval", "check_retain_source");
+        global.all("connection_messages", "log_facility", "log_timestamp", "log_timestamp_format");
+        global.all("websockets_log_level", "websockets_headers_size");
+        List.of(
+                        "memory_limit",
+                        "max_inflight_bytes",
+                        "max_queued_bytes",
+                        "upgrade_outgoing_qos",
+                        "allow_duplicate_messages")
+                .forEach(name -> global.ignoreIf(name, "0|false"));
+        if (config.persistenceFile().isEmpty()) {
+            output.notes.add("sessions and retained messages now survive a restart; Mosquitto did not persist them");
+        }
+        output.notes.add("an MQTT 5.0 client with overlapping subscriptions gets a message once, not once for each");
         global.get("user")
-                .ifPresent(option ->
-                        omissions.add(option.describe("start the broker as that user; it does not drop privileges")));
-        global.get("sys_interval")
-                .filter(option -> option.number(0, 65_535) > 0)
-                .ifPresent(option -> {
-                    plugin("rmqtt-sys-topic", new TomlText().set("publish_interval", option.word(0) + "s"));
-                    omissions.add(option.describe("the $SYS topics have other names"));
-                });
+                .ifPresent(option -> output.notes.add(
+                        option.describe("start the broker as that user; it does not drop privileges")));
+        long interval = global.number(0, 65_535, "sys_interval").orElse(10L);
+        if (interval > 0) {
+            output.plugin(
+                    "rmqtt-sys-topic",
+                    new TomlText().set("topic_names", "mosquitto").set("publish_interval", interval + "s"));
+            output.notes.add("$SYS/broker has no clients/expired, publish/bytes and load/sockets");
+        }
         TomlText toml = new TomlText();
         if (global.flag("retain_available", true)) {
-            plugin("rmqtt-retainer", new TomlText().set("max_payload_size", "256MB"));
+            output.plugin("rmqtt-retainer", new TomlText().set("max_payload_size", "256MB"));
         } else {
             toml.set("plugins.disabled_default_startups", List.of("rmqtt-retainer"));
         }
-        return toml.set("plugins.default_startups", plugins)
+        return toml.set("plugins.default_startups", output.plugins)
                 .set("mqtt.mqueue_store_qos0", global.flag("queue_qos0_messages", false))
-                .set("log.to", logDestination());
+                .set("log.to", logDestination())
+                .set("log.level", logLevel());
+    }
+
+    /** Mosquitto's {@code debug} lists packets, which the level of that name does not. */
+    private String logLevel() {
+        List<String> types = config.global.all("log_type").stream()
+                .map(option -> option.word(0))
+                .toList();
+        if (types.isEmpty() || !List.of("none", "error", "warning").containsAll(types)) {
+            return "info";
+        }
+        return types.contains("warning") ? "warn" : "error";
     }
 
     private String logDestination() {
         boolean hasFile = false;
         for (Option option : config.global.all("log_dest")) {
             hasFile |= option.word(0).equals("file");
-            if (!option.word(0).matches("file|stdout|stderr")) {
-                omissions.add(option.describe("only a file and the console are carried over"));
+            if (option.word(0).equals("topic")) {
+                output.omissions.add(option.describe("the log is not published to $SYS"));
+            } else if (!option.word(0).matches("file|stdout|stderr")) {
+                output.notes.add(option.describe("the log goes to the console"));
             }
         }
         return hasFile ? "both" : "console";

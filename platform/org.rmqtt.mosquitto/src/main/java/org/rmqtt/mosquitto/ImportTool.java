@@ -6,6 +6,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.URL;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -26,14 +28,18 @@ import org.rmqtt.api.config.OwnerFile;
 import org.rmqtt.api.tls.ClientTls;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.session.storage.disk.DiskFolder;
+import org.rmqtt.session.storage.disk.JournalFiller;
 
 /** {@code rmqttd import mosquitto}. */
 public final class ImportTool {
     private static final Pattern URL = Pattern.compile("(tcp|tls)://(.+):(\\d{1,5})");
     private static final int TIMEOUT_MILLIS = 60_000;
+    private static final int PROBE_MILLIS = 2000;
 
     private final Map<String, String> options = new HashMap<>();
     private final PrintStream out;
+    private final Output output;
+    private final Path data;
 
     private ImportTool(String[] arguments, PrintStream out) {
         this.out = out;
@@ -41,6 +47,8 @@ public final class ImportTool {
                 .skip(1)
                 .map(option -> option.split("=", 2))
                 .forEach(option -> options.put(option[0], option[1]));
+        output = new Output(Path.of(options.getOrDefault("--out", "imported")));
+        data = Path.of(options.getOrDefault("--data-dir", "data/1"));
     }
 
     /**
@@ -51,7 +59,10 @@ public final class ImportTool {
      */
     public static int run(String[] arguments, PrintStream out, PrintStream err) {
         try {
-            return new ImportTool(arguments, out).run(new Conversion(new MosquittoConfig(Path.of(arguments[0]))));
+            return new ImportTool(arguments, out).run(new MosquittoConfig(Path.of(arguments[0])));
+        } catch (UncheckedIOException e) {
+            err.println("rmqttd: " + reason(e.getCause()));
+            return 2;
         } catch (IOException | IllegalArgumentException e) {
             err.println("rmqttd: " + reason(e));
             return 2;
@@ -64,24 +75,93 @@ public final class ImportTool {
                 : e.getMessage();
     }
 
-    private int run(Conversion conversion) throws IOException {
-        Path directory = Path.of(options.getOrDefault("--out", "imported"));
-        Path data = Path.of(options.getOrDefault("--data-dir", "data/1"));
-        write(conversion.files, directory);
-        if (!options.containsKey("--no-retained")) {
-            copyRetained(
-                            options.getOrDefault(
-                                    "--from",
-                                    conversion.urls.stream().findFirst().orElse("")),
-                            data.resolve("sessions"))
-                    .ifPresent(problem -> conversion.omissions.add("retained messages: " + problem));
+    private int run(MosquittoConfig config) throws IOException {
+        Optional<Path> database = Optional.ofNullable(options.get("--db"))
+                .map(Path::of)
+                .or(config::persistenceFile)
+                .filter(path -> !options.containsKey("--no-sessions") || !options.containsKey("--no-retained"));
+        try (PersistenceFile stored = database.flatMap(this::open).orElse(null)) {
+            Conversion conversion = new Conversion(config, stored == null ? Set.of() : stored.clients.keySet(), output);
+            write(output.files, output.directory);
+            String url = options.getOrDefault(
+                    "--from", conversion.urls.stream().findFirst().orElse(""));
+            if (stored != null && (options.containsKey("--db") || !isRunning(url))) {
+                copyStored(stored, conversion, config);
+            } else {
+                if (!options.containsKey("--no-sessions")) {
+                    database.ifPresent(path -> explainMissingSessions(path, stored != null));
+                }
+                if (!options.containsKey("--no-retained")) {
+                    copyRetained(url).ifPresent(problem -> output.omissions.add("retained messages: " + problem));
+                }
+            }
         }
-        if (!conversion.omissions.isEmpty()) {
-            out.println("Not carried over:");
-            conversion.omissions.forEach(omission -> out.println("  " + omission));
+        print("Differences from Mosquitto:", output.notes);
+        print("Not carried over:", output.omissions);
+        out.println("With Mosquitto stopped, run: rmqttd -f " + output.directory.resolve("rmqtt.toml") + " --data-dir "
+                + data);
+        return output.omissions.isEmpty() ? 0 : 1;
+    }
+
+    private void print(String heading, Set<String> lines) {
+        if (!lines.isEmpty()) {
+            out.println(heading);
+            lines.forEach(line -> out.println("  " + line));
         }
-        out.println("Stop Mosquitto, then run: rmqttd -f " + directory.resolve("rmqtt.toml") + " --data-dir " + data);
-        return conversion.omissions.isEmpty() ? 0 : 1;
+    }
+
+    private Optional<PersistenceFile> open(Path path) {
+        try {
+            return Files.notExists(path) ? Optional.empty() : Optional.of(new PersistenceFile(path));
+        } catch (IOException e) {
+            output.omissions.add("sessions: " + reason(e));
+            return Optional.empty();
+        }
+    }
+
+    private void explainMissingSessions(Path database, boolean isValid) {
+        if (isValid) {
+            output.omissions.add("sessions: Mosquitto is running, so " + database
+                    + " is out of date; stop it and repeat this command");
+        } else if (Files.notExists(database)) {
+            output.omissions.add("sessions: " + database
+                    + " does not exist; stop Mosquitto and repeat this command, or pass --db or --no-sessions");
+        }
+    }
+
+    private static boolean isRunning(String url) {
+        Matcher address = URL.matcher(url);
+        if (!address.matches()) {
+            return false;
+        }
+        try (Socket socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address.group(2), Integer.parseInt(address.group(3))), PROBE_MILLIS);
+            return true;
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private void copyStored(PersistenceFile stored, Conversion conversion, MosquittoConfig config) {
+        ImportedJournal target = new ImportedJournal(data.resolve("sessions"));
+        try {
+            Path directory = target.begin();
+            String copied;
+            try (JournalFiller journal = new JournalFiller(directory)) {
+                SessionCopy copy = new SessionCopy(stored, conversion, journal);
+                if (!options.containsKey("--no-sessions")) {
+                    copy.copySessions(config.global);
+                }
+                if (!options.containsKey("--no-retained")) {
+                    copy.copyRetained();
+                }
+                copied = copy.finish(output);
+            }
+            target.complete(directory);
+            out.println("Copied " + copied + " from " + stored.path + " to " + target.directory());
+        } catch (IOException e) {
+            output.omissions.add("sessions and retained messages: " + reason(e));
+        }
     }
 
     /** A file that already has the right content is no conflict, so that the command can be repeated. */
@@ -104,7 +184,8 @@ public final class ImportTool {
     }
 
     /** Returns what went wrong. */
-    private Optional<String> copyRetained(String url, Path journal) throws IOException {
+    private Optional<String> copyRetained(String url) throws IOException {
+        Path journal = data.resolve("sessions");
         Matcher address = URL.matcher(url);
         if (!address.matches()) {
             return Optional.of("pass --from tcp://host:port or --from tls://host:port");
@@ -119,6 +200,7 @@ public final class ImportTool {
             try (RetainedReader reader = new RetainedReader(
                     address.group(1).equals("tls") ? secure(socket, host) : socket, username, password)) {
                 RetainedCopy copy = new RetainedCopy(reader, journal);
+                new ImportedJournal(journal).complete(journal);
                 out.println("Copied " + copy.count() + " retained messages from " + url + " to " + journal);
                 return copy.doubt();
             }

@@ -1,13 +1,13 @@
 package org.rmqtt.mosquitto;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.rmqtt.api.tls.TlsAlgorithms;
 
 /** Converts one listener. If its access control cannot be carried over, it is written with {@code enable = false}. */
@@ -18,16 +18,16 @@ final class ListenerConversion {
 
     private final MosquittoConfig config;
     private final Section listener;
-    private final Collection<String> omissions;
+    private final Output output;
     private final TomlText toml = new TomlText();
     private final String host;
     private final long port;
     private final String kind;
 
-    ListenerConversion(MosquittoConfig config, Section listener, Collection<String> omissions) {
+    ListenerConversion(MosquittoConfig config, Section listener, Output output) {
         this.config = config;
         this.listener = listener;
-        this.omissions = omissions;
+        this.output = output;
         port = listener.number(0, 65_535, "listener", "port").orElse(1883L);
         String bound = listener.get("listener")
                 .map(option -> option.word(1))
@@ -37,7 +37,8 @@ final class ListenerConversion {
         boolean isWebSocket = listener.get("protocol")
                 .filter(option -> option.oneOf("mqtt", "websockets").equals("websockets"))
                 .isPresent();
-        boolean isTls = listener.get("certfile").isPresent();
+        boolean isTls =
+                listener.get("certfile").isPresent() && listener.get("keyfile").isPresent();
         kind = isWebSocket ? (isTls ? "wss" : "ws") : (isTls ? "tls" : "tcp");
     }
 
@@ -52,77 +53,77 @@ final class ListenerConversion {
      * The listener's TOML table.
      *
      * @param number makes its name unique
-     * @param files the password and ACL files that apply to the whole broker, by option name
      */
-    String convert(int number, Map<String, Option> files) {
+    String convert(int number, AccessConversion access) throws IOException {
         if (port == 0) {
-            omissions.add(listener.get("listener", "port").orElseThrow().describe("Unix sockets are not supported"));
+            output.omissions.add(
+                    listener.get("listener", "port").orElseThrow().describe("Unix sockets are not supported"));
             return "";
         }
         toml.set("addr", host + ":" + port);
-        access(files);
+        toml.set(
+                "allow_anonymous",
+                listener.flag(
+                        "listener_allow_anonymous",
+                        config.securityOf(listener).flag("allow_anonymous", config.isLocalOnly())));
+        access.add(listener, kind + ".imported" + number, port, this::disable);
+        listener.get("psk_hint").ifPresent(option -> disable(option, "TLS-PSK is not supported"));
+        listener.get("bind_interface").ifPresent(option -> disable(option, "put the interface's address into addr"));
         if (kind.matches("tls|wss")) {
-            tls();
+            tls(number);
+        } else {
+            listener.all(
+                            "certfile",
+                            "keyfile",
+                            "cafile",
+                            "capath",
+                            "require_certificate",
+                            "use_identity_as_username",
+                            "use_subject_as_username")
+                    .forEach(option -> output.notes.add(
+                            option.describe("no effect, as in Mosquitto: TLS needs certfile and keyfile")));
         }
+        toml.set("session_takeover", "any");
         limits();
         return "\n[listener." + kind + ".imported" + number + "]\n" + toml;
     }
 
     private void disable(Option option, String why) {
         toml.set("enable", false);
-        omissions.add(option.describe(why + "; the listener on port " + port + " is DISABLED"));
+        output.omissions.add(option.describe(why + "; the listener on port " + port + " is DISABLED"));
     }
 
-    private void access(Map<String, Option> files) {
-        Section security = config.securityOf(listener);
-        toml.set(
-                "allow_anonymous",
-                listener.flag("listener_allow_anonymous", security.flag("allow_anonymous", config.isLocalOnly())));
-        Stream.of(security.all("plugin", "auth_plugin"), listener.all("plugin_use"), config.global.all("global_plugin"))
-                .flatMap(List::stream)
-                .forEach(option -> disable(option, "Mosquitto's plug-ins cannot be loaded"));
-        config.global.get("clientid_prefixes").ifPresent(option -> disable(option, "not supported"));
-        listener.get("psk_hint").ifPresent(option -> disable(option, "TLS-PSK is not supported"));
-        listener.get("mount_point").ifPresent(option -> disable(option, "use rmqtt-tenants instead"));
-        listener.get("bind_interface").ifPresent(option -> disable(option, "put the interface's address into addr"));
-        listener.get("use_username_as_clientid")
-                .filter(Option::flag)
-                .ifPresent(option -> disable(option, "not supported"));
-        files.forEach((name, shared) -> {
-            Option own = security.get(name).orElse(null);
-            if (own == null) {
-                omissions.add(shared.describe("it now also applies to the listener on port " + port));
-            } else if (!own.path().equals(shared.path())) {
-                disable(own, "all listeners share one such file");
-            }
-        });
-    }
-
-    private void tls() {
+    private void tls(int number) {
         toml.setIf("cert", listener.get("certfile").map(Option::path))
                 .setIf("key", listener.get("keyfile").map(Option::path));
-        Optional<Path> authorities = listener.get("cafile").map(Option::path);
+        listener.all("dhparamfile");
+        Optional<Option> caFile = listener.get("cafile");
+        Optional<Option> caPath = listener.get("capath");
+        Optional<Option> revoked = listener.get("crlfile");
+        // without a certificate, such a listener admits no one
+        if (listener.flag("use_identity_as_username", false)) {
+            toml.set("cert_cn_as_username", true);
+            listener.all("use_subject_as_username");
+        } else if (listener.flag("use_subject_as_username", false)) {
+            toml.set("cert_subject_dn_as_username", true);
+        }
         listener.get("require_certificate").filter(Option::flag).ifPresent(required -> {
+            Optional<Path> authorities = output.authorities(caFile, caPath, "listener" + number + "-ca.pem");
             toml.set("cross_certificate", true)
                     .setIf("client_ca_certs", authorities)
-                    .setIf("client_crl", listener.get("crlfile").map(Option::path));
-            boolean usesName = listener.flag("use_identity_as_username", false);
-            toml.set("cert_cn_as_username", usesName);
-            listener.get("use_subject_as_username")
-                    .filter(option -> option.flag() && !usesName)
-                    .ifPresent(option -> {
-                        toml.set("cert_subject_dn_as_username", true);
-                        disable(option, "subjects are written as \"O=Example, CN=name\" here, so review the ACL file");
-                    });
+                    .setIf("client_crl", revoked.map(Option::path));
             if (authorities.isEmpty()) {
                 disable(required, "set client_ca_certs to a file with the CA certificates");
             }
         });
+        listener.all("certfile", "keyfile", "crlfile").stream()
+                .filter(option -> Files.notExists(option.path()))
+                .forEach(option -> disable(option, option.path() + " does not exist"));
         listener.get("tls_version").ifPresent(minimum -> {
             if (minimum.oneOf("tlsv1.3", "tlsv1.2", "tlsv1.1", "tlsv1").equals("tlsv1.3")) {
                 toml.set("tls_versions", List.of("1.3"));
             } else if (!minimum.word(0).equals("tlsv1.2")) {
-                omissions.add(minimum.describe("only TLS 1.2 and 1.3 are supported"));
+                output.omissions.add(minimum.describe("only TLS 1.2 and 1.3 are supported"));
             }
         });
         ciphers();
@@ -138,10 +139,11 @@ final class ListenerConversion {
                     List.of(), options.stream().map(Option::value).toList());
             toml.set("ciphers", algorithms.ciphers());
             if (algorithms.versions().size() == 1) {
-                omissions.add(options.get(0).describe("TLS 1.2 is off until ciphers also lists a TLS 1.2 suite"));
+                output.omissions.add(
+                        options.get(0).describe("TLS 1.2 is off until ciphers also lists a TLS 1.2 suite"));
             }
         } catch (IllegalArgumentException e) {
-            omissions.add(options.get(0).describe(e.getMessage() + "; the default suites apply"));
+            output.omissions.add(options.get(0).describe(e.getMessage() + "; the default suites apply"));
         }
     }
 
@@ -149,10 +151,8 @@ final class ListenerConversion {
     private void limits() {
         Section global = config.global;
         long inflight = global.number(0, 65_535, "max_inflight_messages").orElse(20L);
-        long queued =
-                global.number(-1, Integer.MAX_VALUE, "max_queued_messages").orElse(1000L);
         toml.set("max_inflight", inflight == 0 ? 65_535 : inflight)
-                .set("max_mqueue_len", queued <= 0 ? Integer.MAX_VALUE : queued)
+                .set("max_mqueue_len", maxQueuedMessages(global))
                 .set("max_packet_size", packetSize())
                 .set("message_expiry_interval", "0")
                 .set("message_retry_interval", "0")
@@ -161,6 +161,9 @@ final class ListenerConversion {
                         global.get("persistent_client_expiration")
                                 .map(ListenerConversion::expiry)
                                 .orElse(MAX_EXPIRY_HOURS / 24 + "d"))
+                .setIf(
+                        "max_session_expiry_interval",
+                        global.get("persistent_client_expiration").map(ListenerConversion::expiry))
                 .setIf(
                         "max_keepalive",
                         global.number(0, 65_535, "max_keepalive").filter(seconds -> seconds > 0))
@@ -173,26 +176,29 @@ final class ListenerConversion {
                 .setIf("max_topic_aliases", listener.number(0, 65_535, "max_topic_alias"));
     }
 
+    static int maxQueuedMessages(Section global) {
+        long queued =
+                global.number(-1, Integer.MAX_VALUE, "max_queued_messages").orElse(1000L);
+        return queued <= 0 ? Integer.MAX_VALUE : (int) queued;
+    }
+
     private long packetSize() {
-        Optional<Option> payload =
-                config.global.get("message_size_limit").filter(option -> option.number(0, Integer.MAX_VALUE) > 0);
-        payload.ifPresent(option -> omissions.add(
-                option.describe("approximated by max_packet_size, with 1 KB for the topic and properties")));
-        return Stream.concat(
-                        payload.map(option -> option.number(0, Integer.MAX_VALUE) + 1024).stream(),
-                        config.global.number(0, Integer.MAX_VALUE, "max_packet_size").stream())
-                .filter(bytes -> bytes > 0)
-                .map(bytes -> Math.max(64, bytes))
-                .min(Long::compare)
-                .orElse(0L);
+        long bytes =
+                config.global.number(0, Integer.MAX_VALUE, "max_packet_size").orElse(0L);
+        return bytes == 0 ? 0 : Math.max(64, bytes);
     }
 
     private static String expiry(Option option) {
+        return expiryHours(option) + "h";
+    }
+
+    /** The value of {@code persistent_client_expiration}. */
+    static long expiryHours(Option option) {
         Matcher duration = EXPIRY.matcher(option.word(0));
         if (!duration.matches()) {
             throw option.invalid("expected a number followed by h, d, w, m or y");
         }
         long hours = Long.parseLong(duration.group(1)) * HOURS.get(duration.group(2));
-        return (hours == 0 ? MAX_EXPIRY_HOURS : Math.min(MAX_EXPIRY_HOURS, hours)) + "h";
+        return hours == 0 ? MAX_EXPIRY_HOURS : Math.min(MAX_EXPIRY_HOURS, hours);
     }
 }

@@ -5,8 +5,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.config.toml.FileText;
@@ -55,10 +59,20 @@ final class MosquittoConfig {
     final List<Section> bridges = new ArrayList<>();
     final List<Option> unknown = new ArrayList<>();
 
+    /** The options of each {@code plugin} line. */
+    final Map<Option, Section> plugins = new LinkedHashMap<>();
+
+    private final Path main;
+
+    /** As in Mosquitto, each file starts with the default listener, and an included one does not change that of the main file. */
+    private Section listener = listeners.get(0);
+
+    private Section plugin = new Section();
     private boolean isPerListener;
     private boolean hasDefaultListener;
 
     MosquittoConfig(Path file) throws IOException {
+        main = file;
         read(file, true);
     }
 
@@ -77,6 +91,21 @@ final class MosquittoConfig {
 
     Section securityOf(Section listener) {
         return isPerListener ? listener : global;
+    }
+
+    Stream<Section> sections() {
+        return Stream.of(List.of(global), listeners, bridges, plugins.values()).flatMap(Collection::stream);
+    }
+
+    /** Where Mosquitto persists its sessions; empty if it does not. */
+    Optional<Path> persistenceFile() {
+        String name = global.get("persistence_file").map(Option::value).orElse("mosquitto.db");
+        String location = global.get("persistence_location")
+                .map(option -> option.value() + "/")
+                .orElse("");
+        return global.get("persistence", "retained_persistence")
+                .filter(Option::flag)
+                .map(option -> option.resolve(location + name));
     }
 
     private void read(Path file, boolean isMain) throws IOException {
@@ -100,14 +129,16 @@ final class MosquittoConfig {
             if (!parts[0].matches("[\\w.-]{1,100}") || parts.length < 2 || line.indexOf(0) >= 0) {
                 throw new IOException(file + ":" + (i + 1) + ": expected an option, a space and a value");
             }
-            Option option = new Option(file, i + 1, parts[0], parts[1]);
+            Option option = new Option(main, file, i + 1, parts[0], parts[1]);
             if (FileText.isForeign(line)) {
                 throw option.invalid("the value is not valid UTF-8");
             }
             if (!option.name().equals("include_dir")) {
                 add(option);
             } else if (isMain) {
+                Section current = listener;
                 include(option);
+                listener = current;
             }
         }
     }
@@ -120,6 +151,7 @@ final class MosquittoConfig {
             for (Path file : files.filter(each -> each.toString().endsWith(".conf"))
                     .sorted(Comparator.comparing(MosquittoConfig::sortKey, Arrays::compare))
                     .toList()) {
+                listener = listeners.get(0);
                 read(file, false);
             }
         }
@@ -137,11 +169,15 @@ final class MosquittoConfig {
     private void add(Option option) {
         String name = option.name();
         if (name.equals("listener")) {
-            listeners.add(new Section());
+            listener = new Section();
+            listeners.add(listener);
+        } else if (name.matches("(auth_|global_)?plugin|plugin_load")) {
+            plugin = new Section();
+            plugins.put(option, plugin);
         } else if (name.equals("connection")) {
             bridges.add(new Section());
         }
-        Section listener = listeners.get(listeners.size() - 1);
+        boolean isOfDefault = listener == listeners.get(0);
         if (name.equals("per_listener_settings")) {
             if (option.flag() != isPerListener
                     && global.unconverted().anyMatch(each -> SECURITY.contains(each.name()))) {
@@ -151,10 +187,13 @@ final class MosquittoConfig {
         } else if (name.matches("port|bind_address")) {
             hasDefaultListener = true;
             listeners.get(0).add(option);
-        } else if (SECURITY.contains(name) || name.matches("(auth|plugin)_opt_.*")) {
+        } else if (name.matches("(auth|plugin)_opt_.*")) {
+            plugin.add(option);
+        } else if (SECURITY.contains(name)) {
+            hasDefaultListener |= isPerListener && isOfDefault && name.matches("password_file|psk_file|(auth_)?plugin");
             securityOf(listener).add(option);
         } else if (LISTENER.contains(name)) {
-            hasDefaultListener |= listeners.size() == 1
+            hasDefaultListener |= isOfDefault
                     && !(name + " " + option.word(0))
                             .matches("max_connections -1|protocol mqtt|max_topic_alias .*|.* false");
             listener.add(option);

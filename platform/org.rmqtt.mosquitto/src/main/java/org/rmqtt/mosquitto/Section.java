@@ -35,6 +35,19 @@ final class Section {
         return get(names).map(option -> option.number(min, max));
     }
 
+    /** Marks an option as converted if it has a value that changes nothing. */
+    void ignoreIf(String name, String neutralValue) {
+        if (options.stream()
+                .noneMatch(
+                        option -> option.name().equals(name) && !option.word(0).matches(neutralValue))) {
+            converted.add(name);
+        }
+    }
+
+    Stream<Option> converted() {
+        return options.stream().filter(option -> converted.contains(option.name()));
+    }
+
     Stream<Option> unconverted() {
         return options.stream().filter(option -> !converted.contains(option.name()));
     }

@@ -26,7 +26,11 @@ class ImportToolTest {
         PrintStream out = new PrintStream(output, true, UTF_8);
         return ImportTool.run(
                 Stream.concat(
-                                Stream.of(file.toString(), "--no-retained=true", "--out=" + directory.resolve("out")),
+                                Stream.of(
+                                        file.toString(),
+                                        "--no-retained=true",
+                                        "--no-sessions=true",
+                                        "--out=" + directory.resolve("out")),
                                 Stream.of(options))
                         .toArray(String[]::new),
                 out,
@@ -52,6 +56,8 @@ class ImportToolTest {
                 "listener 1884 ::1;allow_anonymous true # for now | addr = \"[::1]:1884\";allow_anonymous = true",
                 "listener 80 # web;protocol websockets | [listener.ws.imported1];addr = \"0.0.0.0:80\"",
                 "per_listener_settings true;listener 1;allow_anonymous true;listener 2 | 0:2\";allow_anonymous = false",
+                "log_type all | log.level = \"info\"",
+                "log_type error;log_type warning;connection_messages true;user mosquitto | log.level = \"warn\"",
                 "max_queued_messages 0 | max_mqueue_len = 2147483647",
                 "persistent_client_expiration 2m | session_expiry_interval = \"1440h\""
             })
@@ -65,10 +71,9 @@ class ImportToolTest {
             strings = {
                 "plugin auth.so",
                 "psk_hint hint",
-                "mount_point a/",
                 "bind_interface eth0",
-                "clientid_prefixes a",
-                "require_certificate true;certfile a;capath b"
+                "certfile missing;keyfile missing",
+                "require_certificate true;certfile mosquitto.conf;keyfile mosquitto.conf;capath ."
             })
     void aListenerThatWouldLoseAccessControlIsDisabled(String option) throws IOException {
         assertThat(run("listener 1;" + option)).isEqualTo(1);
@@ -125,13 +130,82 @@ class ImportToolTest {
     void aBridgePasswordIsEscapedAndNeverPrinted() throws IOException {
         assertThat(
                         run(
-                                "connection a;address ::1:1883;remote_password \"hunter2\" #\\;local_password hunter2;topic # in"))
+                                "connection a;address ::1:1883;remote_password \"hunter2\" #\\;bridge_identity hunter2;topic # in"))
                 .isEqualTo(1);
         assertThat(directory.resolve("out/plugins/rmqtt-bridge-egress-mqtt.toml"))
                 .content()
                 .contains("tcp://[::1]:1883", "password = \"\\\"hunter2\\\" #\\\\\"", "[\"# in\"]");
         assertThat(output.toString(UTF_8))
-                .contains(":4: local_password: no equivalent")
+                .contains(":4: bridge_identity: no equivalent")
                 .doesNotContain("hunter2");
+    }
+
+    private String written(String name) throws IOException {
+        return Files.readString(directory.resolve("out").resolve(name));
+    }
+
+    @Test
+    void anIncludedFileDoesNotContinueTheListenerOfAnother() throws IOException {
+        Path included = Files.createDirectory(directory.resolve("conf.d"));
+        Files.writeString(included.resolve("a.conf"), "allow_anonymous true");
+        Files.writeString(included.resolve("b.conf"), "listener 2");
+        assertThat(run("per_listener_settings true;listener 1;include_dir conf.d;max_qos 1"))
+                .isEqualTo(1);
+        assertThat(toml()).doesNotContain("allow_anonymous = true").containsSubsequence("max_qos_allowed = 1", ":2\"");
+        assertThat(output.toString(UTF_8)).contains("a.conf:1: allow_anonymous");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"/no/mosquitto/config/rules/acl", "C:\\Program Files\\mosquitto\\rules\\acl", "config/rules/acl"
+            })
+    void aPathFromElsewhereIsFoundBesideTheConfiguration(String path) throws IOException {
+        Files.writeString(Files.createDirectory(directory.resolve("rules")).resolve("acl"), "topic near\n");
+        Files.writeString(directory.resolve("acl"), "topic namesake\n");
+        assertThat(run("acl_file " + path)).isZero();
+        assertThat(written("acl")).isEqualTo("topic near\n");
+        assertThat(output.toString(UTF_8)).contains("found as " + directory.resolve("rules/acl"));
+    }
+
+    @Test
+    void theHttpApiRequiresATokenThatIsNotPrinted() throws IOException {
+        assertThat(run("listener 1")).isZero();
+        String file = written("plugins/rmqtt-http-api.toml");
+        assertThat(file).matches("http_bearer_token = \"\\w{48}\"\n");
+        assertThat(output.toString(UTF_8)).contains("HTTP API").doesNotContain(file.substring(21, 40));
+    }
+
+    @Test
+    void linesThatMosquittoDoesNotHonorAreCommentedOut() throws IOException {
+        String hash = ":$7$101$c2FsdA==$" + "A".repeat(86) + "==\r\n";
+        Files.writeString(directory.resolve("p"), "ada" + hash + "bob:hunter2\r\nada" + hash);
+        Files.writeString(directory.resolve("a"), "topic read\tplant/#\ntopic read \tplant/1\n");
+        assertThat(run("password_file p;acl_file a")).isEqualTo(1);
+        assertThat(written("passwd")).isEqualTo("# ada" + hash + "# bob:hunter2\r\nada" + hash);
+        assertThat(written("acl")).isEqualTo("# topic read\tplant/#\ntopic read \tplant/1\n");
+        assertThat(output.toString(UTF_8)).contains("p:1: ", "p:2: ", "a:1: ").doesNotContain("hunter2");
+    }
+
+    @Test
+    void twoInstancesOfDynamicSecurityAreDisabled() throws IOException {
+        Files.writeString(directory.resolve("a"), "{}");
+        Files.writeString(directory.resolve("b"), "{}");
+        String plugin = ";plugin /lib/mosquitto_dynamic_security.so;plugin_opt_config_file ";
+        assertThat(run("per_listener_settings true;listener 1" + plugin + "a;listener 2" + plugin + "b"))
+                .isEqualTo(1);
+        assertThat(toml()).containsSubsequence("enable = false", "enable = false");
+    }
+
+    @Test
+    void aBridgeKeepsItsDefaultClientIdAndTrustsOnlyItsCaPath() throws IOException {
+        Path authorities = Files.createDirectory(directory.resolve("ca"));
+        Files.writeString(authorities.resolve("0123abcd.0"), "hashed");
+        Files.writeString(authorities.resolve("unhashed.pem"), "unhashed");
+        assertThat(run("connection up;address hub:8883;topic # out;bridge_capath ca"))
+                .isZero();
+        assertThat(written("plugins/rmqtt-bridge-egress-mqtt.toml"))
+                .contains("public_roots = false", "bridge-up-ca.pem")
+                .containsPattern("client_id = \".+\\.up\"");
+        assertThat(written("bridge-up-ca.pem")).isEqualTo("hashed\n");
     }
 }

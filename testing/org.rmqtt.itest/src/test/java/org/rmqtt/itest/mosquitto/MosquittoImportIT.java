@@ -1,139 +1,182 @@
-package org.rmqtt.itest.deploy;
+package org.rmqtt.itest.mosquitto;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
+import java.util.List;
+import java.nio.file.StandardOpenOption;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
+import java.security.KeyStore;
+import java.util.HashSet;
+import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
-import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Ports;
 
-/** Moves from a running Mosquitto to the broker, which then serves the same clients on the same ports. */
+/** One migration from start to end, with what {@link MosquittoDifferentialIT} does not have: a running Mosquitto, long queues, TLS bridges and {@code $SYS}. */
 @Tag("long")
 class MosquittoImportIT {
     /** More than Mosquitto's default queue holds. */
-    private static final int RETAINED = 3000;
+    private static final int MESSAGES = 1500;
 
-    private final List<Process> processes = new ArrayList<>();
+    /** An address that the hub's certificate does not have. */
+    private static final String UNNAMED = "127.0.0.2";
+
+    private static final String STATE = "$SYS/broker/connection/";
+
+    private final int port = Ports.free();
+    private final int tlsPort = Ports.free();
+    private final int hubPort = Ports.free();
 
     @TempDir
     Path directory;
 
-    @AfterEach
-    void stop() {
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
+    private Peer.Setup admin(String clientId) {
+        return Peer.of(5, clientId).credentials("admin", "secret");
     }
 
-    private static String rmqttd() {
-        return "env RMQTT_CLASS_ARCHIVE= RMQTT_HTTP_LADDR=127.0.0.1:0 '"
-                + BrokerProcess.root().resolve("run/rmqttd") + "'";
+    private void writeConfiguration() throws Exception {
+        Certificates.AUTHORITY.files(directory);
+        new Certificates().files(directory.resolve("other"));
+        X509Bundle device = Certificates.AUTHORITY.client("CN=device");
+        Files.writeString(directory.resolve("device.pem"), device.getCertificatePEM() + device.getPrivateKeyPEM());
+        KeyStore publicRoots = KeyStore.getInstance("JKS");
+        publicRoots.load(null, null);
+        publicRoots.setCertificateEntry("public", device.getRootCertificate());
+        try (OutputStream out = Files.newOutputStream(directory.resolve("public.jks"))) {
+            publicRoots.store(out, new char[0]);
+        }
+        Tools.run(directory, "mosquitto_passwd", "-c", "-b", "passwd", "admin", "secret");
+        Files.writeString(directory.resolve("acl"), "pattern own/%u\nuser admin\ntopic #\ntopic read $SYS/#\n");
+        String user = "user " + System.getProperty("user.name") + "\nset_tcp_nodelay true\n";
+        String tls =
+                " 127.0.0.1\ncertfile node.pem\nkeyfile node.key\ncafile authority.pem\nrequire_certificate true\n";
+        Files.writeString(directory.resolve("hub.conf"), user + "allow_anonymous true\nlistener " + hubPort + tls + "listener " + hubPort + tls.replace("127.0.0.1", UNNAMED));
+        Files.writeString(
+                directory.resolve("mosquitto.conf"),
+                user + "sys_interval 1\npersistence true\nmax_queued_messages 0\npassword_file passwd\nacl_file acl\n"
+                        + "listener " + port + " 127.0.0.1\nlistener " + tlsPort + tls
+                        + "use_identity_as_username true\n");
     }
 
-    private String sh(String script) throws Exception {
-        return Tools.run(directory, "sh", "-ec", script);
+    private void addBridge(String name, String host, String caFile, String option) throws IOException {
+        Files.write(
+                directory.resolve("mosquitto.conf"),
+                List.of("connection " + name, "remote_clientid " + name, "address " + host + ":" + hubPort, "bridge_cafile " + caFile, "bridge_certfile device.pem", "topic up/# out 1", option),
+                StandardOpenOption.APPEND);
     }
 
-    private Process start(String command, String readyLine) throws IOException {
-        Path log = directory.resolve(processes.size() + ".log");
-        processes.add(new ProcessBuilder("sh", "-c", "exec " + command)
-                .directory(directory.toFile())
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start());
-        until(command + " is ready", () -> Files.readString(log), text -> text.contains(readyLine));
-        return processes.get(processes.size() - 1);
+    private void fill() throws IOException {
+        try (Peer offline = admin("offline").resume().connect(port);
+                Peer publisher = admin("publisher").connect(port)) {
+            offline.subscribe("bulk/#", 1);
+            offline.disconnect();
+            for (int i = 0; i < MESSAGES; i++) {
+                publisher.retain("bulk/" + i, 1, "value");
+            }
+            publisher.sendPublish(
+                    3, "own/device", 1, Props.none().user("a", "b").number(Props.MESSAGE_EXPIRY, 3600), "state");
+            publisher.awaitAck(4, 1);
+        }
+    }
+
+    /** The retained topics of a filter. */
+    private Set<String> topics(String filter) throws IOException {
+        try (Peer peer = admin("reader").connect(port)) {
+            peer.subscribe(filter, 0);
+            peer.ping();
+            Set<String> topics = new HashSet<>();
+            for (Peer.Delivery next = peer.poll(); next != null; next = peer.poll()) {
+                topics.add(next.topic());
+            }
+            return topics;
+        }
+    }
+
+    private String value(String topic) throws IOException {
+        try (Peer peer = admin("reader").connect(port)) {
+            peer.subscribe(topic, 0);
+            return peer.take().text();
+        }
     }
 
     @Test
-    void listenersUsersRulesBridgesAndRetainedMessagesAreCarriedOver() throws Exception {
-        int plain = BrokerProcess.freePort();
-        int tls = BrokerProcess.freePort();
-        int far = BrokerProcess.freePort();
-        Certificates.AUTHORITY.files(directory);
-        X509Bundle device = Certificates.AUTHORITY.client("CN=device");
-        Files.writeString(directory.resolve("device.pem"), device.getCertificatePEM() + device.getPrivateKeyPEM());
-        Files.writeString(
-                directory.resolve("acl"),
-                "topic write bulk/#\npattern own/%u\nuser admin\ntopic #\ntopic read $SYS/#\n");
-        Files.writeString(
-                directory.resolve("mosquitto.conf"),
-                "user root\nsys_interval 1\nallow_anonymous true\npassword_file passwd\nacl_file acl\ninclude_dir conf.d\n");
-        Path included = Files.createDirectory(directory.resolve("conf.d"));
-        Files.writeString(
-                included.resolve("listeners.conf"),
-                """
-        listener %d 127.0.0.1
-        listener %d 127.0.0.1
-        certfile node.pem
-        keyfile node.key
-        cafile authority.pem
-        require_certificate true
-        use_identity_as_username true
-        """
-                        .formatted(plain, tls));
-        sh("mosquitto_passwd -c -b passwd admin 'pass word'");
-        start("mosquitto -p " + far, "running");
-        Process mosquitto = start("mosquitto -c mosquitto.conf", "running");
-        String admin = " -p " + plain + " -u admin -P 'pass word' ";
-        String certificate = " --cafile authority.pem --cert device.pem --key device.pem ";
-        try (Client client = Client.clean("filler", plain)) {
-            for (int i = 0; i < RETAINED; i++) {
-                client.send("bulk/" + i, "value", i % 3, true).get();
-            }
+    void anImportFromTheRunningMosquittoIsReplacedByOneFromItsFile() throws Exception {
+        writeConfiguration();
+        Set<String> systemTopics;
+        try (Server mosquitto = Server.mosquitto(directory, "mosquitto.conf")) {
+            fill();
+            until(
+                    "Mosquitto has counted them",
+                    () -> Integer.parseInt(value("$SYS/broker/retained messages/count")) > MESSAGES);
+            systemTopics = topics("$SYS/#");
+            assertThat(Server.runImport(directory, "--username", "nobody")).contains("check --username");
+            assertThat(Server.runImport(
+                            directory,
+                            "--from",
+                            "tls://localhost:" + tlsPort,
+                            "--cafile",
+                            "authority.pem",
+                            "--cert",
+                            "device.pem",
+                            "--data-dir",
+                            "partial"))
+                    .contains("Copied 1 retained", "cannot be verified");
+            assertThat(Server.runImport(directory, "--username", "admin"))
+                    .contains("Copied " + (MESSAGES + 1) + " retained", "stop Mosquitto and repeat", "exit 1")
+                    .doesNotContain("retained messages:", "DEBUG");
+            mosquitto.stop();
         }
-        sh(
-                "mosquitto_pub" + admin
-                        + "-V 5 -r -q 2 -t own/device -m state -D publish content-type text/plain -D publish user-property a b");
-        Files.writeString(
-                included.resolve("bridge.conf"),
-                "connection far\naddress 127.0.0.1:" + far + "\ntopic # both 1 here/ there/\ncolour blue\n");
-        until(
-                "Mosquitto has counted them",
-                () -> sh("mosquitto_sub" + admin + "-C 1 -t '$SYS/broker/retained messages/count'"),
-                count -> Integer.parseInt(count.strip()) > RETAINED);
+        addBridge("trusted", "127.0.0.1", "authority.pem", "bridge_tls_version tlsv1.3");
+        addBridge("untrusted", "127.0.0.1", "other/authority.pem", "");
+        addBridge("public", "127.0.0.1", "other/authority.pem", "bridge_tls_use_os_certs true");
+        addBridge("misnamed", UNNAMED, "authority.pem", "");
+        addBridge("insecure", UNNAMED, "authority.pem", "bridge_insecure true");
+        assertThat(Server.runImport(directory, "--force"))
+                .contains(
+                        "Copied 1 sessions, 1 subscriptions, " + MESSAGES + " queued and " + (MESSAGES + 1), "exit 0");
 
-        String command = rmqttd() + " import mosquitto mosquitto.conf";
-        assertThat(sh("echo wrong | " + command + " --username admin || echo exit $?"))
-                .contains("check --username", "bridge.conf:4: colour: unknown option", "exit 1");
-        assertThat(sh(command + " --data-dir partial --from tls://localhost:" + tls + certificate + "|| true"))
-                .contains("Copied 1 retained", "cannot be verified");
-        assertThat(sh("echo 'pass word' | " + command + " --username admin || true"))
-                .contains("Copied " + (RETAINED + 1))
-                .doesNotContain("retained messages:");
-        assertThat(sh(command + " --force || true")).contains("already contains a journal");
+        try (Server hub = Server.mosquitto(directory, "hub.conf");
+                Server broker = Server.imported(directory, "-Djavax.net.ssl.trustStore=public.jks")) {
+            checkMessages();
+            systemTopics.removeIf(topic -> topic.matches(".*/(publish/bytes/.*|load/sockets/.*|clients/expired)"));
+            until("Mosquitto's topics", () -> topics("$SYS/#"), found -> found.containsAll(systemTopics));
+            assertThat(topics("$SYS/#")).allMatch(topic -> topic.startsWith("$SYS/broker/"));
+            for (String name : List.of("trusted", "public", "insecure")) {
+                until(name + " is up", () -> value(STATE + name + "/state").equals("1"));
+            }
+            for (String name : List.of("untrusted", "misnamed")) {
+                until(name + " has tried", () -> broker.log().contains("/" + name + " to "));
+                assertThat(broker.log()).containsPattern("/" + name + " to \\S+ is down");
+                assertThat(value(STATE + name + "/state")).isEqualTo("0");
+            }
+            hub.stop();
+            until("the bridge is down", () -> value(STATE + "trusted/state").equals("0"));
+            broker.stop();
+        }
+        assertThat(Server.runImport(directory)).contains("already contains a journal", "exit 1");
+    }
 
-        mosquitto.destroyForcibly().waitFor();
-        sh(rmqttd() + " check -f imported/rmqtt.toml");
-        Process broker = start(rmqttd() + " -f imported/rmqtt.toml", "Banner RMQTT");
-        assertThat(sh("mosquitto_sub" + admin + "-t 'bulk/#' -q 2 -F '%t %q' -C " + RETAINED)
-                        .lines()
-                        .collect(Collectors.toSet()))
-                .isEqualTo(IntStream.range(0, RETAINED)
-                        .mapToObj(i -> "bulk/" + i + " " + i % 3)
-                        .collect(Collectors.toSet()));
-        assertThat(sh("mosquitto_sub -V 5 -p " + tls + certificate + "-t '#' -q 2 -C 1 -F '%t %p %q %C %P'"))
-                .isEqualTo("own/device state 2 text/plain a:b\n");
-        assertThat(sh("mosquitto_pub -p " + plain + " -u admin -P wrong -t t -n || true"))
-                .contains("Connection Refused");
-        sh("mosquitto_pub" + admin + "-r -q 1 -t here/out -m out; mosquitto_pub -p " + far
-                + " -r -q 1 -t there/in -m in");
-        assertThat(sh("mosquitto_sub -p " + far + " -t there/out -C 1; mosquitto_sub" + admin + "-t here/in -C 1"))
-                .isEqualTo("out\nin\n");
-
-        until("the shell is open", () -> Files.exists(directory.resolve("data/1/shell")));
-        assertThat(sh(rmqttd() + " stop")).contains("The node has stopped");
-        assertThat(broker.waitFor()).isZero();
+    private void checkMessages() throws IOException {
+        try (Peer offline = admin("offline").resume().connect(port);
+                Peer reader = admin("reader").connect(port)) {
+            for (int i = 0; i < MESSAGES; i++) {
+                assertThat(offline.take().topic()).isEqualTo("bulk/" + i);
+            }
+            reader.subscribe("own/#", 1);
+            Props properties = reader.take().props();
+            assertThat(properties.all(Props.USER_PROPERTY)).hasSize(1);
+            assertThat(properties.number(Props.MESSAGE_EXPIRY)).isBetween(1L, 3600L);
+        }
+        until("the retained messages", () -> Integer.parseInt(value("$SYS/broker/retained messages/count")) > MESSAGES);
     }
 }

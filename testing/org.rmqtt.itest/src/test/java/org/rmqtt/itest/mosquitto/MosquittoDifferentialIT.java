@@ -1,0 +1,97 @@
+package org.rmqtt.itest.mosquitto;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Seeds;
+
+/** Runs the same clients against Mosquitto and against the broker that is imported from it, with generated configurations. */
+@Tag("long")
+class MosquittoDifferentialIT {
+    private static final int MAX_SHOWN = 25;
+
+    @TempDir
+    Path directory;
+
+    static List<Long> seeds() {
+        return Seeds.rounds("rmqtt.mosquitto.seeds", 20);
+    }
+
+    @Tag("soak")
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void manyConfigurations(long seed) throws Exception {
+        compare(seed);
+    }
+
+    /** Between them, these seeds have nearly every option of a scenario. */
+    @ParameterizedTest
+    @ValueSource(longs = {25, 150})
+    void theImportedBrokerBehavesLikeMosquitto(long seed) throws Exception {
+        compare(seed);
+    }
+
+    private void compare(long seed) throws Exception {
+        Scenario scenario = new Scenario(seed, directory);
+        Files.writeString(
+                directory.resolve("hub.conf"),
+                "listener " + scenario.hubPort + " 127.0.0.1\nallow_anonymous true\nset_tcp_nodelay true\n");
+        if (scenario.isPersistent) {
+            try (Server mosquitto = Server.mosquitto(directory, "mosquitto.conf");
+                    Workload workload = new Workload(scenario, false)) {
+                workload.leaveState();
+                mosquitto.stop();
+            }
+        }
+        String printed =
+                scenario.isPersistent ? Server.runImport(directory) : Server.runImport(directory, "--no-retained");
+        assertThat(printed).as("%s", scenario).endsWith("exit 0\n").doesNotContain(" DEBUG ");
+        boolean keepsMountPoint =
+                Tools.run(directory, "sh", "-c", "mosquitto -h || true").contains("version 2.0.11\n");
+
+        Map<String, Integer> original =
+                observe(scenario, keepsMountPoint, () -> Server.mosquitto(directory, "mosquitto.conf"), Map.of());
+        Map<String, Integer> imported = observe(scenario, false, () -> Server.imported(directory), original);
+
+        boolean crossesOnce = printed.contains("crosses once");
+        List<String> differences = Stream.concat(original.keySet().stream(), imported.keySet().stream())
+                .distinct()
+                .filter(event -> {
+                    int before = original.getOrDefault(event, 0);
+                    int after = imported.getOrDefault(event, 0);
+                    return after != before && !(crossesOnce && after > 0 && after < before);
+                })
+                .map(event -> event + " | Mosquitto " + original.get(event) + ", imported " + imported.get(event))
+                .toList();
+        assertThat(differences.stream().limit(MAX_SHOWN))
+                .as("seed %d has %d differences%n%s%n", seed, differences.size(), scenario)
+                .isEmpty();
+    }
+
+    private Map<String, Integer> observe(
+            Scenario scenario, boolean keepsMountPoint, Callable<Server> starter, Map<String, Integer> reference)
+            throws Exception {
+        try (Server hub = Server.mosquitto(directory, "hub.conf");
+                Workload workload = new Workload(scenario, keepsMountPoint)) {
+            if (scenario.hasBridge) {
+                workload.watchHub();
+            }
+            try (Server broker = starter.call()) {
+                workload.run(reference);
+                assertThat(hub.log() + broker.log()).doesNotContain(" ERROR ");
+                return workload.events;
+            }
+        }
+    }
+}
