@@ -180,6 +180,11 @@ public final class Parcel {
         load.outlet().delivered(this);
     }
 
+    /** The link does not send it by this route. */
+    public void filtered() {
+        load.settle(this, Meters.Count.FILTERED);
+    }
+
     /** It has been at the other side already. */
     public void looped() {
         load.outlet().settle(this, Meters.Count.LOOPED);
