@@ -23,6 +23,8 @@ final class Inflight {
     InboxEntry stored;
     /** PUBREC has come and is not kept yet: PUBREL waits for that. */
     boolean isReleasing;
+    /** Whether its first transmission waits for a commit. */
+    boolean isReserved;
 
     InflightState state = InflightState.SENT;
     long sentNanos;

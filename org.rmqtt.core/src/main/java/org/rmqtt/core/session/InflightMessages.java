@@ -18,7 +18,7 @@ import org.rmqtt.api.packet.PubRel;
  * the session's loop.
  */
 public final class InflightMessages {
-    /** A queue that overflows or expires faster than the inbox commits would otherwise never send a QoS 2 message. */
+    /** After so many commits, the next QoS 2 message is {@linkplain #reserve reserved}. */
     private static final int MAX_COMMIT_WAITS = 2;
 
     private final Outbound outbound;
@@ -108,12 +108,12 @@ public final class InflightMessages {
      */
     boolean mayStartQos2() {
         assert quota > 0 && resend == null;
-        if (isAwaitingCommit) {
+        if (isAwaitingCommit || isStarved()) {
             return false;
         }
         if (uncommittedDrops >= quota) {
             uncommittedDrops = 0;
-            if (commitWaits < MAX_COMMIT_WAITS && !session().inbox().isCommitted()) {
+            if (!session().inbox().isCommitted()) {
                 commitWaits++;
                 isAwaitingCommit = true;
                 session().inbox().whenCommitted(() -> {
@@ -125,6 +125,32 @@ public final class InflightMessages {
         }
         commitWaits = 0;
         return true;
+    }
+
+    /** Whether the queue overflows or expires faster than the inbox commits, so that {@link #mayStartQos2} may never hold. */
+    boolean isStarved() {
+        return commitWaits == MAX_COMMIT_WAITS
+                && !isAwaitingCommit
+                && uncommittedDrops >= quota
+                && !session().inbox().isCommitted();
+    }
+
+    /**
+     * Puts a QoS 2 message in flight, where nothing drops it, and sends it after the next commit. It goes out as a retransmission, like
+     * one that recovery has found in flight.
+     */
+    void reserve(Inflight inflight) {
+        assert isStarved() && resend == null;
+        commitWaits = 0;
+        uncommittedDrops = 0;
+        window.add(inflight);
+        outbound.memory().sent(inflight);
+        resend = new ArrayDeque<>(List.of(inflight));
+        inflight.isReserved = true;
+        session().inbox().whenCommitted(() -> {
+            inflight.isReserved = false;
+            outbound.drain();
+        });
     }
 
     // ---- the connection comes and goes
@@ -179,7 +205,7 @@ public final class InflightMessages {
                 resend.poll();
                 charge(next);
                 sendPubRel(next);
-            } else if (outbound.mayWrite(next.qos) && (next.stored == null || next.stored.maySend(outbound::drain))) {
+            } else if (!next.isReserved && outbound.mayWrite(next.qos) && (next.stored == null || next.stored.maySend(outbound::drain))) {
                 resend.poll();
                 resend(next);
             } else {

@@ -429,6 +429,7 @@ public final class Outbound {
                     counters().delivered(next.message().createdMillis(), attachedMillis);
                 }
             } else {
+                reserveIfStarved(next);
                 return;
             }
         }
@@ -437,6 +438,23 @@ public final class Outbound {
         }
         if (revoked != null && !revoked.isRouted() && queue.isEmpty() && debt == null && held == null) {
             revoked = null;
+        }
+    }
+
+    /** The delivery of the first queued message begins now, although it is sent only after a commit. */
+    private void reserveIfStarved(Queued next) {
+        InboxEntry entry = next.stored();
+        if (next.qos() == QoS.EXACTLY_ONCE
+                && entry != null
+                && inflight.isStarved()
+                && mayWrite(next.qos())
+                && inflight.window().makePlace(entry.packetId())
+                && takeToken()) {
+            queue.take();
+            inflight.reserve(OutboundContent.inflightOf(entry));
+            clientEvents().delivered(session, next.message(), next.qos(), next.retain(), entry.packetId());
+            counters().delivered(next.message().createdMillis(), attachedMillis);
+            SharedCopies.settled(session, next.share());
         }
     }
 

@@ -81,7 +81,7 @@ record OutboundContent(Outbound outbound) {
         }
     }
 
-    private static Inflight inflightOf(InboxEntry entry) {
+    static Inflight inflightOf(InboxEntry entry) {
         Inflight inflight = new Inflight(
                 entry.packetId(), entry.message(), entry.qos(), entry.retain(), entry.subscriptionIds(), entry.share());
         inflight.stored = entry;

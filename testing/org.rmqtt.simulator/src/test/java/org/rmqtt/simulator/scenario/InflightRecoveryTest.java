@@ -2,6 +2,7 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
@@ -72,6 +73,28 @@ class InflightRecoveryTest extends ClusterScenario {
         connect(subscriber, 1);
         until("most messages have arrived", () -> subscriber.deliveries().size() >= earlier - 3 * RECEIVE_MAXIMUM);
         cutReplication();
+
+        failOverAfterExpiry();
+    }
+
+    @Seeded
+    void theQueueExpiresFasterThanItsDropsAreCommitted(long seed) {
+        start(seed);
+        subscriber.disconnect();
+        settle();
+        for (int i = 0; i < 400; i++) {
+            publisher.publish(new Published("t", "m" + i, QoS.EXACTLY_ONCE, false, 0, EXPIRY_SECONDS));
+            cluster.scheduler().runFor(15);
+        }
+        cluster.nodes().forEach(node -> node.disk().setSlow(600));
+
+        connect(subscriber, 1);
+        until("a message arrives", () -> !subscriber.deliveries().isEmpty());
+        for (SimNode node : cluster.nodes()) {
+            node.losePower();
+            node.disk().setSlow(0);
+        }
+        cluster.start();
 
         failOverAfterExpiry();
     }
