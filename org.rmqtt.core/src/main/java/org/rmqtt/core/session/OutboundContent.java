@@ -47,10 +47,18 @@ record OutboundContent(Outbound outbound) {
             released.isReleasing = !entry.maySend(() -> inflight().released(released));
             sent.add(released);
         }
+        int inFlight = content.sent();
+        while (inFlight > 0 && content.entries().get(inFlight - 1).packetId() == 0) {
+            inFlight--;
+        }
         int place = 0;
         for (InboxEntry entry : content.entries()) {
-            if (place++ < content.sent() && entry.packetId() != 0) {
+            boolean mayBeSent = place++ < inFlight;
+            if (mayBeSent && entry.packetId() != 0) {
                 sent.add(inflightOf(entry));
+            } else if (mayBeSent) {
+                // QoS 0 is sent at most once, and the next recovery counts on no other entry among those in flight
+                entry.settle();
             } else {
                 // recovery has seen to it that there is memory
                 queue().put(Queued.of(entry));

@@ -69,6 +69,12 @@ class SimulationTest {
         assertThat(last(simulate(0, arguments.split(" ")))).startsWith("1 runs, 0 failed");
     }
 
+    /** A failover finds QoS 0 entries among those in flight, and the session moves again before a QoS 2 message behind them expires. */
+    @Test
+    void aSecondRecoveryFindsTheSameMessagesInFlight() {
+        assertThat(last(simulate(0, "--seed", "1300299"))).startsWith("1 runs, 0 failed");
+    }
+
     /** The clients of a node that has left its cluster miss messages. */
     @Test
     @Tag("long")
