@@ -1,6 +1,8 @@
 package org.rmqtt.bridge.mqtt;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.handler.codec.mqtt.MqttMessage;
 import io.netty.handler.codec.mqtt.MqttMessageBuilders;
 import java.util.HashMap;
 import java.util.Map;
@@ -59,11 +61,10 @@ final class RetainedFetches {
     }
 
     private static void unsubscribe(Channel channel, int packetId, String filter) {
-        channel.writeAndFlush(
-                MqttMessageBuilders.unsubscribe()
-                        .messageId(packetId)
-                        .addTopicFilter(filter)
-                        .build(),
-                channel.voidPromise());
+        MqttMessage packet = MqttMessageBuilders.unsubscribe()
+                .messageId(packetId)
+                .addTopicFilter(filter)
+                .build();
+        channel.writeAndFlush(packet).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 }

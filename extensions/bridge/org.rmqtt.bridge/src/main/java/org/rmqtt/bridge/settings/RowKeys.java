@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Predicate;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.api.config.MoreKeys.Key;
 import org.rmqtt.api.config.SettingsCheck;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.config.Takes;
@@ -20,8 +19,8 @@ import org.rmqtt.expression.TimeParser;
         checks = RowKeys.ItemCheck.class,
         prefix = BRIDGE,
         keys = {
-            @Key(name = "entries.#." + Mapping.FOR_EACH, takes = @Takes(check = RowKeys.Items.class)),
-            @Key(name = "entries.#." + Mapping.TIME_ZONE, takes = @Takes(check = RowKeys.Zone.class))
+            @MoreKeys.Key(name = "entries.#." + Mapping.FOR_EACH, takes = @Takes(check = RowKeys.Items.class)),
+            @MoreKeys.Key(name = "entries.#." + Mapping.TIME_ZONE, takes = @Takes(check = RowKeys.Zone.class))
         })
 public interface RowKeys {
     /** An expression that is evaluated for each row. */
