@@ -97,6 +97,7 @@ final class AccessConversion {
             }
             output.notes.add(
                     plugin.describe("mosquitto_ctrl cannot change users and roles; edit the copy of the file"));
+            output.notes.add("a shared subscription needs access to its filter alone, or an ACL that names $share");
         }
         return found;
     }

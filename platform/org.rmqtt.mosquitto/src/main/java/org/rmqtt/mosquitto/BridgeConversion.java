@@ -4,7 +4,9 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,8 +72,7 @@ final class BridgeConversion {
                 .map(option -> VERSIONS.get(option.oneOf("mqttv31", "mqttv311", "mqttv50")))
                 .orElse("v4");
         boolean isClean = bridge.flag("cleansession", false);
-        List<String> topics =
-                bridge.all("topic").stream().map(BridgeConversion::topic).toList();
+        List<String> topics = topics();
         toml.set("enable", true)
                 .set("name", name)
                 .set("server", server())
@@ -101,6 +102,32 @@ final class BridgeConversion {
         tls();
         differences(version, topics.stream().map(TopicLine::parse).toList());
         return "[[bridges]]\n" + toml;
+    }
+
+    /** Mosquitto unsubscribes from the remote filter of each {@code out} line, which cancels an earlier line with that filter. */
+    private List<String> topics() {
+        boolean unsubscribes = bridge.flag("bridge_attempt_unsubscribe", true);
+        Map<String, TopicLine> lastByFilter = new HashMap<>();
+        for (Option option : bridge.all("topic")) {
+            TopicLine line = TopicLine.parse(topic(option));
+            lastByFilter.put(line.remotePrefix() + line.pattern(), line);
+        }
+        List<String> topics = new ArrayList<>();
+        for (Option option : bridge.all("topic")) {
+            String text = topic(option);
+            TopicLine line = TopicLine.parse(text);
+            if (!unsubscribes
+                    || !line.isIn()
+                    || lastByFilter.get(line.remotePrefix() + line.pattern()).isIn()) {
+                topics.add(text);
+                continue;
+            }
+            output.notes.add(option.describe("fetches nothing, because Mosquitto unsubscribes for a later out line"));
+            if (line.isOut()) {
+                topics.add(text.replaceFirst("(?i)\\sboth\\b", " out"));
+            }
+        }
+        return topics;
     }
 
     private void disable(Option option, String why) {
@@ -157,7 +184,7 @@ final class BridgeConversion {
     private void differences(String version, List<TopicLine> lines) {
         // neither broker applies its access rules to its own bridges
         bridge.all("local_username", "local_password");
-        bridge.all("bridge_attempt_unsubscribe", "local_cleansession", "round_robin", "idle_timeout", "threshold");
+        bridge.all("local_cleansession", "round_robin", "idle_timeout", "threshold");
         output.notes.add("during an outage, a bridge queues up to 1,000,000 messages, also with QoS 0 or cleansession");
         output.notes.add("a bridge sends the retained messages when it starts, not after every reconnect");
         bridge.get("start_type")

@@ -2,7 +2,6 @@ package org.rmqtt.mosquitto;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import org.rmqtt.wire.codec.WireMessages;
 import com.google.protobuf.ByteString;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
@@ -12,6 +11,7 @@ import org.rmqtt.wire.MessageProto;
 import org.rmqtt.wire.OriginProto;
 import org.rmqtt.wire.PropertiesProto;
 import org.rmqtt.wire.UserPropertyProto;
+import org.rmqtt.wire.codec.WireMessages;
 
 /**
  * A message of {@code mosquitto.db}. Invalid content causes an {@link IllegalArgumentException}, or one of {@link ByteBuffer}.

@@ -65,12 +65,15 @@ class MosquittoDifferentialIT {
         Map<String, Integer> imported = observe(scenario, false, () -> Server.imported(directory), original);
 
         boolean crossesOnce = printed.contains("crosses once");
+        boolean restrictsGroups = printed.contains("a shared subscription needs access");
         List<String> differences = Stream.concat(original.keySet().stream(), imported.keySet().stream())
                 .distinct()
                 .filter(event -> {
                     int before = original.getOrDefault(event, 0);
                     int after = imported.getOrDefault(event, 0);
-                    return after != before && !(crossesOnce && after > 0 && after < before);
+                    boolean isPrinted =
+                            (crossesOnce && after > 0) || (restrictsGroups && event.endsWith("joins a group only"));
+                    return after > before || (after < before && !isPrinted);
                 })
                 .map(event -> event + " | Mosquitto " + original.get(event) + ", imported " + imported.get(event))
                 .toList();

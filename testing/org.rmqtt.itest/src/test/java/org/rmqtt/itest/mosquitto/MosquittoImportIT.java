@@ -3,15 +3,15 @@ package org.rmqtt.itest.mosquitto;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
-import java.util.List;
-import java.nio.file.StandardOpenOption;
 import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyStore;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,10 @@ class MosquittoImportIT {
         String user = "user " + System.getProperty("user.name") + "\nset_tcp_nodelay true\n";
         String tls =
                 " 127.0.0.1\ncertfile node.pem\nkeyfile node.key\ncafile authority.pem\nrequire_certificate true\n";
-        Files.writeString(directory.resolve("hub.conf"), user + "allow_anonymous true\nlistener " + hubPort + tls + "listener " + hubPort + tls.replace("127.0.0.1", UNNAMED));
+        Files.writeString(
+                directory.resolve("hub.conf"),
+                user + "allow_anonymous true\nlistener " + hubPort + tls + "listener " + hubPort
+                        + tls.replace("127.0.0.1", UNNAMED));
         Files.writeString(
                 directory.resolve("mosquitto.conf"),
                 user + "sys_interval 1\npersistence true\nmax_queued_messages 0\npassword_file passwd\nacl_file acl\n"
@@ -71,7 +74,14 @@ class MosquittoImportIT {
     private void addBridge(String name, String host, String caFile, String option) throws IOException {
         Files.write(
                 directory.resolve("mosquitto.conf"),
-                List.of("connection " + name, "remote_clientid " + name, "address " + host + ":" + hubPort, "bridge_cafile " + caFile, "bridge_certfile device.pem", "topic up/# out 1", option),
+                List.of(
+                        "connection " + name,
+                        "remote_clientid " + name,
+                        "address " + host + ":" + hubPort,
+                        "bridge_cafile " + caFile,
+                        "bridge_certfile device.pem",
+                        "topic up/# out 1",
+                        option),
                 StandardOpenOption.APPEND);
     }
 

@@ -8,8 +8,10 @@ import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
@@ -247,10 +249,24 @@ final class Scenario {
         sometimes(4, "notifications_local_only true");
         sometimes(3, "notification_topic state/hub");
         sometimes(5, "bridge_outgoing_retain false");
+        Set<String> fetched = new HashSet<>();
+        boolean cancels = false;
         for (int i = 0, count = 2 + random.nextInt(3); i < count; i++) {
-            add("topic " + oneOf(List.of("a/#", "a/1", "+/1", "b/#", "a/+", "u/#")) + " "
-                    + oneOf(List.of("in", "out", "both")) + " " + random.nextInt(3) + " " + oneOf(PREFIXES));
+            String pattern = oneOf(List.of("a/#", "a/1", "+/1", "b/#", "a/+", "u/#"));
+            String direction = oneOf(List.of("in", "out", "both"));
+            int qos = random.nextInt(3);
+            String prefixes = oneOf(PREFIXES);
+            add("topic " + pattern + " " + direction + " " + qos + " " + prefixes);
+            String remote = (prefixes.endsWith("far/") ? "far/" : "") + pattern;
+            if (direction.equals("out")) {
+                cancels |= fetched.contains(remote);
+            } else {
+                fetched.add(remote);
+            }
         }
+        // Mosquitto is subscribed for a moment before it cancels a line, so only a line without retained messages is
+        // cancelled
+        add("bridge_attempt_unsubscribe " + !cancels, "topic c/# both 1", "topic c/# out 1");
     }
 
     @Override

@@ -38,7 +38,7 @@ final class Workload implements AutoCloseable {
     private static final List<String> FILTERS =
             List.of("#", "a/+", "a/1", "b/#", "u/#", "$app/#", "$SYS/broker/connection/#", "$SYS/broker/fake");
     private static final List<String> HUB_TOPICS =
-            List.of("a", "a/1", "a/2", "b/1", "far/a", "far/a/1", "far/b/2", "far/u/1");
+            List.of("a", "a/1", "a/2", "b/1", "c/1", "far/a", "far/a/1", "far/b/2", "far/u/1");
     private static final int CONNACK = 2;
     private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("rmqtt.mosquitto.patience", 120));
 
@@ -222,7 +222,11 @@ final class Workload implements AutoCloseable {
             count(name + " subscribes to " + filter + ": " + peer.subscribe(filter, 1));
         }
         // nobody publishes there, since either broker picks the member of a group in its own way
-        count(name + " joins a group: " + peer.subscribe("$share/g/b/9/1", 1));
+        boolean mayJoin = peer.subscribe("$share/g/b/9/1", 1) == 1;
+        boolean maySubscribe = peer.subscribe("b/9/1", 1) == 1;
+        if (mayJoin) {
+            count(name + " joins a group" + (maySubscribe ? "" : " only"));
+        }
         if (!clients.get(name).isMounted()) {
             // Mosquitto 2.0.11 does not apply the mount point to UNSUBSCRIBE
             peer.unsubscribe("#", "b/#");

@@ -97,6 +97,20 @@ class ListenerAccessTest {
     }
 
     @Test
+    void anAclForAGroupAllowsOnlyThatGroup() throws IOException {
+        ListenerAccess access = dynamic(
+                "{`clients`: [{`username`: `ada`, `roles`: [{`rolename`: `r`}]}], `roles`: [{`rolename`: `r`,"
+                        + "`acls`: [{`acltype`: `subscribePattern`, `topic`: `$share/g/a/#`, `allow`: true, `priority`: 1.0}]}]}");
+        ClientInfo client = client("1", null);
+        assertThat(access.authorize(client, Authorizer.Action.SUBSCRIBE, "a/1", false))
+                .isInstanceOfSatisfying(Verdict.Known.class, verdict -> assertThat(verdict.allowed())
+                        .isTrue());
+        assertThat(access.acceptsFilter(client, "$share/g/a/1", false)).isTrue();
+        assertThat(access.acceptsFilter(client, "$share/h/a/1", false)).isFalse();
+        assertThat(access.acceptsFilter(client, "a/1", false)).isFalse();
+    }
+
+    @Test
     void aSubjectIsWrittenAsByOpenSsl() throws IOException {
         String subject = new X500Principal("EMAILADDRESS=a@b.c, CN=M\u00fcller\\=1 \\#2, O=A\\, B").getName();
         assertThat(access("use_username_as_clientid", true)

@@ -15,7 +15,9 @@ import org.rmqtt.api.mqtt.Topics;
 record TopicMap(TopicLine line, String prefix, String newPrefix, List<String> shadows, boolean isAsMosquitto) {
     /** Mosquitto sends a message once, and the first matching line with a prefix remaps it. Of the others, the highest QoS wins here. */
     private static int rank(TopicLine line) {
-        return (line.localPrefix() + line.remotePrefix()).isEmpty() ? 3 - line.qos().value() : 0;
+        return (line.localPrefix() + line.remotePrefix()).isEmpty()
+                ? 3 - line.qos().value()
+                : 0;
     }
 
     static List<TopicMap> of(Table bridge, boolean isOut) {
