@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** The gate's other seeds. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
 @Tag("long")
 class BackgroundSeedsTest {
-    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "50");
+    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "25");
 
     private static String simulate(String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();

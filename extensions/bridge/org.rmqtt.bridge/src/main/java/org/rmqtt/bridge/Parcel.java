@@ -182,7 +182,7 @@ public final class Parcel {
 
     /** The link does not send it by this route. */
     public void filtered() {
-        load.settle(this, Meters.Count.FILTERED);
+        load.outlet().settle(this, Meters.Count.FILTERED);
     }
 
     /** It has been at the other side already. */
