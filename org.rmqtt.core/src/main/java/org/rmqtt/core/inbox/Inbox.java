@@ -30,6 +30,9 @@ public final class Inbox {
     private boolean isRecovering;
     private long order;
 
+    /** Up to this place in the queue, each entry is written or settled. */
+    private long writtenOrder;
+
     /** The record that says which messages the client may have received. */
     private long sentRecord;
 
@@ -95,6 +98,7 @@ public final class Inbox {
         lastPacketId = (char) packetId;
         tailBytes = entryBytes;
         order = lastOrder;
+        writtenOrder = lastOrder;
         sentRecord = lastSentRecord;
     }
 
@@ -220,6 +224,7 @@ public final class Inbox {
 
     /** An entry has got its record. */
     void written(InboxEntry entry, long record) {
+        writtenOrder = Math.max(writtenOrder, entry.order());
         tailBytes += entry.weight();
         if (entry.share() != null) {
             // if the session ends, its node must have these to pass them on to other members
@@ -229,6 +234,13 @@ public final class Inbox {
             noteRecent(MessageNumbers.of(entry.message(), entry.share()));
         }
         checkpointIfDue();
+    }
+
+    /** An entry is gone before it was written. */
+    void skipped(InboxEntry entry) {
+        if (entry.order() == writtenOrder + 1) {
+            writtenOrder++;
+        }
     }
 
     /** An entry that had a record is gone. */
@@ -306,8 +318,13 @@ public final class Inbox {
         whenCommitted(duplicate::settle);
     }
 
-    void recordDelivered(long number) {
+    /** The filter's record covers the earlier messages too, so their entries are written first if this one has overtaken them. */
+    void recordDelivered(InboxEntry entry, long number) {
         if (log != null && log.isOpen()) {
+            if (entry.order() > writtenOrder) {
+                journal().appendAll();
+                writtenOrder = order;
+            }
             duplicates().record(number, log);
         }
     }

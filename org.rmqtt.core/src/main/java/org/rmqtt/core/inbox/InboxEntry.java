@@ -144,6 +144,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         return packetId;
     }
 
+    long order() {
+        return order;
+    }
+
     @Override
     public boolean isOver() {
         return state == State.OVER;
@@ -237,12 +241,15 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         if (state == State.OVER) {
             return;
         }
+        if (state == State.UNWRITTEN) {
+            inbox.skipped(this);
+        }
         state = State.OVER;
         inbox.journal().later(whenSendable);
         whenSendable = null;
         // also if the client was faster than the journal: the message may be published again
         if (packetId != 0 && filterNumber() != 0) {
-            inbox.recordDelivered(filterNumber());
+            inbox.recordDelivered(this, filterNumber());
         }
         if (record != 0) {
             inbox.settled(this, record);

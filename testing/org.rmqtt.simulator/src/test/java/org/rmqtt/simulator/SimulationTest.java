@@ -75,6 +75,12 @@ class SimulationTest {
         assertThat(last(simulate(0, "--seed", "1300299"))).startsWith("1 runs, 0 failed");
     }
 
+    /** A message expires while an earlier one of its connection is unwritten; then the session moves, and the earlier one is repeated. */
+    @Test
+    void theDuplicateFilterCoversNoUnwrittenMessage() {
+        assertThat(last(simulate(0, "--seed", "1400386", "--skip", "7"))).startsWith("1 runs, 0 failed");
+    }
+
     /** The clients of a node that has left its cluster miss messages. */
     @Test
     @Tag("long")
