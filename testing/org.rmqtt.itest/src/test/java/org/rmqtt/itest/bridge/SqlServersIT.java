@@ -106,6 +106,7 @@ class SqlServersIT {
     }
 
     @Test
+    @Tag("soak")
     void mariaDbSkipsServersThatCannotBeWritten() throws Exception {
         skipsServersThatCannotBeWritten("mariadb");
     }
@@ -120,7 +121,7 @@ class SqlServersIT {
         try (SqlServer db = new SqlServer(kind, data)) {
             db.query("CREATE TABLE numbers (n int); CREATE USER reader@'127.0.0.1' IDENTIFIED BY 'db-secret';"
                     + "GRANT SELECT, INSERT, UPDATE, DELETE ON test.* TO reader@'127.0.0.1';"
-                            + "DELETE FROM mysql.db WHERE user IN ('', 'PUBLIC'); FLUSH PRIVILEGES");
+                    + "DELETE FROM mysql.db WHERE user IN ('', 'PUBLIC'); FLUSH PRIVILEGES");
             String url =
                     "jdbc:" + kind + "://127.0.0.1:" + BrokerProcess.freePort() + ",127.0.0.1:" + db.port() + "/test";
             assertThat(test(url, "rmqtt", "n")).contains("\"ok\":true");

@@ -78,6 +78,7 @@ class OpenApiIT {
     }
 
     @Test
+    @Tag("soak")
     void inJava() throws Exception {
         Path tools = BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/openapi");
         Path made = directory.resolve("made");
