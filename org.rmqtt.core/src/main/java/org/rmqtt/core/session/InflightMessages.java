@@ -205,7 +205,9 @@ public final class InflightMessages {
                 resend.poll();
                 charge(next);
                 sendPubRel(next);
-            } else if (!next.isReserved && outbound.mayWrite(next.qos) && (next.stored == null || next.stored.maySend(outbound::drain))) {
+            } else if (!next.isReserved
+                    && outbound.mayWrite(next.qos)
+                    && (next.stored == null || next.stored.maySend(outbound::drain))) {
                 resend.poll();
                 resend(next);
             } else {

@@ -2,11 +2,11 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
 
 /** A client that has received a QoS 2 message gets its PUBREL, even if the message expires during a failover. */
 class InflightRecoveryTest extends ClusterScenario {
