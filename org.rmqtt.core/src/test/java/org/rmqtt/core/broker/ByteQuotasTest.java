@@ -128,7 +128,8 @@ class ByteQuotasTest {
         publish(publisher, "state/1", "old");
         publish(publisher, "state/1", "larger".repeat(500));
 
-        until("both are delivered", () -> subscriber.taken().size() == 2);
+        // the first may also be replayed, since retained messages are selected just after SUBACK
+        until("both are delivered", () -> subscriber.taken().containsAll(List.of("old", "larger".repeat(500))));
         assertThat(retainedAlarms()).containsExactly("tenant_bytes");
         assertThat(usage("a").retainedMessages())
                 .as("the outdated value is gone")

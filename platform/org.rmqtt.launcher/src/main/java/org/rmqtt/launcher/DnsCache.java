@@ -21,6 +21,8 @@ final class DnsCache {
         if (Security.getProperty(TTL) == null) {
             Security.setProperty(TTL, System.getProperty("sun.net.inetaddr.ttl", SECONDS));
         }
+        // gRPC's resolver, which Ratis uses, has a cache of its own, and reads a system property of the same name
+        System.getProperties().putIfAbsent(TTL, Security.getProperty(TTL));
         String negative = Security.getProperty(NEGATIVE_TTL);
         if (negative == null || negative.equals(JDK_NEGATIVE_TTL)) {
             Security.setProperty(NEGATIVE_TTL, System.getProperty("sun.net.inetaddr.negative.ttl", SECONDS));

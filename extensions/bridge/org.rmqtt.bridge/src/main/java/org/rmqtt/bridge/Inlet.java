@@ -180,7 +180,7 @@ public final class Inlet {
     }
 
     /** Stores a dead letter, and publishes it to {@code dead_letter_topic}. */
-    CompletableFuture<Void> deadLetter(Rejection letter) {
+    CompletionStage<Void> deadLetter(Rejection letter) {
         Message message = letter.message();
         site.meters()
                 .complain("a message on topic " + Words.line(message.topic()) + " cannot be delivered: "
@@ -199,7 +199,7 @@ public final class Inlet {
     }
 
     /** Queues an outgoing dead letter again, or publishes an incoming one with the present expressions of its entry. */
-    CompletableFuture<Void> retry(Rejection letter) {
+    CompletionStage<Void> retry(Rejection letter) {
         if (!letter.isIncoming() && site.feed() != null) {
             return append(site.feed(), letter);
         }

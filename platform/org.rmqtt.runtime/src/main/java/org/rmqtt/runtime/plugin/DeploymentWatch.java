@@ -25,6 +25,9 @@ final class DeploymentWatch {
     /** The failures that are in the log, by name. */
     private final Map<String, PluginView> logged = new ConcurrentHashMap<>();
 
+    /** The plug-ins that have not run since their failure was logged. One that recovers is neither failed nor active for a moment. */
+    private final Set<String> recovering = new HashSet<>();
+
     /** The revisions that have run or have been tried. */
     private final Set<Revision> tried = ConcurrentHashMap.newKeySet();
 
@@ -68,7 +71,10 @@ final class DeploymentWatch {
     void check() {
         tryIdleBundles();
         Map<String, PluginView> failures = new HashMap<>();
+        Set<String> deployed = new HashSet<>();
+        recovering.addAll(logged.keySet());
         for (PluginView view : plugins.deployed()) {
+            deployed.add(view.name());
             if (view.state() == PluginView.State.FAILED) {
                 failures.put(view.name(), view);
                 if (previousFailures.contains(view) && !view.equals(logged.put(view.name(), view))) {
@@ -77,10 +83,11 @@ final class DeploymentWatch {
                             (view.name() + " " + view.version()).strip(),
                             view.detail());
                 }
-            } else if (view.state() == PluginView.State.ACTIVE && logged.containsKey(view.name())) {
+            } else if (view.state() == PluginView.State.ACTIVE && recovering.remove(view.name())) {
                 LOG.info("Plug-in {} {} is running now", view.name(), view.version());
             }
         }
+        recovering.retainAll(deployed);
         logged.keySet().retainAll(failures.keySet());
         previousFailures = Set.copyOf(failures.values());
     }
