@@ -26,7 +26,7 @@ final class Router {
         if (queued.topic().equals(Feed.APPENDED)) {
             retry(load, place, position, queued);
         } else if (load.trail().hasPassed(queued)
-                || BridgeOrigin.marks(queued.origin()) && !load.outlet().site().forwardsBridged()) {
+                || (BridgeOrigin.marks(queued.origin()) && !load.outlet().site().forwardsBridged())) {
             count(load, Meters.Count.LOOPED);
         } else if (!add(load, new Parcel.Source(place, position, queued, queued.createdMillis()), ALL_ENTRIES)) {
             // its entry was removed while it was queued
@@ -43,7 +43,7 @@ final class Router {
     private void retry(Load load, int place, long position, Message queued) {
         Rejection letter = Rejection.decode(queued);
         Parcel.Source source = new Parcel.Source(place, position, letter.message(), queued.createdMillis());
-        boolean isRouted = letter.entry() >= 0 && add(load, source, letter.entry()) || add(load, source, ALL_ENTRIES);
+        boolean isRouted = (letter.entry() >= 0 && add(load, source, letter.entry())) || add(load, source, ALL_ENTRIES);
         if (!isRouted && !routes.isEmpty()) {
             Parcel parcel = new Parcel(load, source, 0, routes.get(0));
             parcel.failure = "no entry of the bridge matches its topic";
@@ -57,7 +57,7 @@ final class Router {
         Variables variables = null;
         for (int i = 0; i < routes.size(); i++) {
             Route route = routes.get(i);
-            if (entry != ALL_ENTRIES && entry != i
+            if ((entry != ALL_ENTRIES && entry != i)
                     || !Topics.matches(route.filter(), source.message().topic())) {
                 continue;
             }
