@@ -55,6 +55,7 @@
     <module>extensions/storage/org.rmqtt.session.storage</module>
     <module>extensions/storage/org.rmqtt.session.storage.redis</module>
     <module>extensions/storage/org.rmqtt.message.storage</module>
+    <module>extensions/messaging/org.rmqtt.queue</module>
     <module>extensions/messaging/org.rmqtt.sparkplug</module>
     <module>extensions/operations/org.rmqtt.sys.topic</module>
     <module>extensions/operations/org.rmqtt.opentelemetry</module>

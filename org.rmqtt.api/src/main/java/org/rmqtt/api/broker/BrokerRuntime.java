@@ -16,6 +16,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.security.ClientInfo;
 
 /** The running broker of this node. Thread-safe; nothing blocks. */
@@ -53,6 +54,9 @@ public interface BrokerRuntime {
      * until it is too old.
      */
     void retireFeeds(String prefix);
+
+    /** What a queue plug-in builds on. */
+    WorkQueues workQueues();
 
     /**
      * Sessions of this node for which a test holds, in no order.

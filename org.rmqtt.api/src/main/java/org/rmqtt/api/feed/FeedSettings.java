@@ -5,7 +5,7 @@ import java.util.Set;
 import org.rmqtt.api.mqtt.Topics;
 
 /**
- * What a {@link Feed} takes and how much it keeps. A full queue drops its oldest message, or a new one of QoS 0.
+ * What a {@link Feed} takes and how much it keeps. A full queue drops a new message of QoS 0.
  *
  * @param name names the queue on all nodes and over restarts; begin it with the name of the plug-in
  * @param filters what it takes, each message once; a feed without any only chooses a node
@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.Topics;
  * @param maxBytes the same in bytes of topics and payloads
  * @param maxAge older messages are dropped
  * @param onEveryNode each node has a queue of its own, for what is published on it
+ * @param whenFull what happens to a further message of QoS 1 or 2
  */
 public record FeedSettings(
         String name,
@@ -24,7 +25,8 @@ public record FeedSettings(
         int maxMessages,
         long maxBytes,
         Duration maxAge,
-        boolean onEveryNode) {
+        boolean onEveryNode,
+        WhenFull whenFull) {
 
     /**
      * The sets are copied.
@@ -47,6 +49,19 @@ public record FeedSettings(
                 || maxAge.toMillis() < 1) {
             throw new IllegalArgumentException("a feed requires a name, a window from 1 to 32768, and limits above 0");
         }
+    }
+
+    /** A feed that drops its oldest message when it is full. */
+    public FeedSettings(
+            String name,
+            Set<String> filters,
+            Set<String> retained,
+            int window,
+            int maxMessages,
+            long maxBytes,
+            Duration maxAge,
+            boolean onEveryNode) {
+        this(name, filters, retained, window, maxMessages, maxBytes, maxAge, onEveryNode, WhenFull.DROP_OLDEST);
     }
 
     /** A window of 1,024, and a million messages, 1 GB and a week at most. */

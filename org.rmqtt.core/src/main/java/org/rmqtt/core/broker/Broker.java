@@ -2,6 +2,7 @@ package org.rmqtt.core.broker;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -211,6 +212,10 @@ public final class Broker implements AutoCloseable {
     private void measureState() {
         if (!closed) {
             stateMeter.sample();
+            SessionViews.reviewLimits(routing().full().clients().stream()
+                    .map(registry::get)
+                    .filter(Objects::nonNull)
+                    .toList());
             loops.get(0).schedule(this::measureState, 1, TimeUnit.SECONDS);
         }
     }

@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import java.util.Locale;
 import java.util.Map;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -11,6 +12,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.StateBudget;
@@ -61,6 +63,16 @@ public final class MqttComponent {
         @Takes
         boolean mqueue__store__qos0() default true;
 
+        /** What a full session does. */
+        @AttributeDefinition(
+                name = "When a session's queue is full",
+                description =
+                        "What happens to a QoS 1 or 2 message for a session that has `max_mqueue_len` messages queued."
+                                + " `drop_oldest` drops the oldest message. `reject` refuses the publisher with 0x97 (Quota exceeded),"
+                                + " or pauses an MQTT 3 publisher.")
+        @Takes(words = {"drop_oldest", "reject"})
+        String mqueue__when__full() default "drop_oldest";
+
         /** How large a will. */
         @AttributeDefinition(
                 name = "Maximum will size",
@@ -108,6 +120,8 @@ public final class MqttComponent {
             broker.memory().state().setPercent(config.max__state__percent());
             broker.limits().setMaxSessions(config.max__sessions());
             broker.registry().setStoresQos0(config.mqueue__store__qos0());
+            broker.registry()
+                    .setWhenFull(WhenFull.valueOf(config.mqueue__when__full().toUpperCase(Locale.ROOT)));
             broker.limits().setMaxWillBytes((int) ConfigValues.parseSize(config.max__will__size()));
         } catch (IllegalArgumentException e) {
             LOG.error("Invalid MQTT limits; the previous settings remain in effect: {}", e.getMessage());

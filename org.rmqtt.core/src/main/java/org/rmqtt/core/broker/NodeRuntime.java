@@ -31,6 +31,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.broadcast.BroadcastNode;
@@ -104,6 +105,12 @@ final class NodeRuntime implements BrokerRuntime {
         // a client id in a $SYS topic does not name a receiver
         Message message =
                 accepted.origin().kind() == Origin.Kind.ADMIN ? broker.hooks().addressed(accepted) : accepted;
+        if (delayed == null
+                && message.qos() != QoS.AT_MOST_ONCE
+                && broker.routing().full().rejects(message.topic())) {
+            done.completeExceptionally(new IllegalStateException("a queue for this topic is full"));
+            return;
+        }
         switch (delayed == null
                 ? DelayedMessages.Outcome.PUBLISH_NOW
                 : BrokerMessages.delay(
@@ -134,6 +141,11 @@ final class NodeRuntime implements BrokerRuntime {
     @Override
     public void retireFeeds(String prefix) {
         broker.feeds().retire(prefix);
+    }
+
+    @Override
+    public WorkQueues workQueues() {
+        return new NodeWorkQueues(broker);
     }
 
     @Override

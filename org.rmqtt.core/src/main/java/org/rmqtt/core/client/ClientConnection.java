@@ -225,8 +225,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
-    /** The client may not stay; its session does. */
-    void expel(ReasonCode reason, String detail) {
+    @Override
+    public void expel(ReasonCode reason, String detail) {
         assert connection.loop().isInside();
         LOG.atInfo()
                 .addKeyValue(CLIENT_ID, name())

@@ -14,6 +14,8 @@ enum Hold {
     COPIES,
     /** There is no room to keep what the client sent. */
     STORAGE,
+    /** A queue for what the client sent is full. */
+    FULL_QUEUE,
     /** This node is about to route by another table. */
     RETURN,
     /** The client is over the rates of its listener. */

@@ -101,7 +101,7 @@ public abstract class InnerConnection implements Connection {
     }
 
     /** {@link #isWritable()} may have turned true. */
-    protected final void goOn() {
+    protected void goOn() {
         if (isConnected) {
             client.onWritable();
         }

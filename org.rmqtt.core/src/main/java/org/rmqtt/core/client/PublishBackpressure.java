@@ -10,6 +10,7 @@ import org.rmqtt.core.retain.RetainedMessages;
 final class PublishBackpressure {
     private static final long CONGESTION_POLL_MILLIS = 1;
     private static final long STORAGE_POLL_MILLIS = 100;
+    private static final long QUEUE_POLL_MILLIS = 20;
     private static final long MEMORY_POLL_MILLIS = 5;
 
     /** A publisher waits at most one second for memory, since others may never release it. */
@@ -57,6 +58,22 @@ final class PublishBackpressure {
         } else if (isPaused) {
             client.release(Hold.STORAGE);
         }
+    }
+
+    /** Pauses until no full queue rejects a topic, and then runs an action; never if the connection ends first. */
+    static void awaitQueue(ClientConnection client, String topic, Runnable then) {
+        client.hold(Hold.FULL_QUEUE);
+        later(client, QUEUE_POLL_MILLIS, () -> {
+            if (!client.isOpen()) {
+                return;
+            }
+            if (client.context().delivery().routing().full().rejects(topic)) {
+                awaitQueue(client, topic, then);
+            } else {
+                client.release(Hold.FULL_QUEUE);
+                then.run();
+            }
+        });
     }
 
     /** Pauses until another loop or node has caught up. */

@@ -317,6 +317,14 @@ final class PublishFlow {
             new RepeatedPublishes(client, routing).answer(message, packetId, delaySeconds);
             return;
         }
+        if (qos != QoS.AT_MOST_ONCE && delaySeconds == NOW && isRejected(message)) {
+            if (v5) {
+                routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "a queue for this topic is full");
+            } else {
+                PublishBackpressure.awaitQueue(client, message.topic(), () -> accept(allowed, qos, packetId, NOW));
+            }
+            return;
+        }
         if (message.retain() && delaySeconds == NOW && !admitRetained(message, qos, packetId)) {
             return;
         }
@@ -338,6 +346,11 @@ final class PublishFlow {
         } else {
             new DelayedPublishes(client, routing).publish(message, qos, packetId, delaySeconds);
         }
+    }
+
+    private boolean isRejected(Message message) {
+        return message.qos() != QoS.AT_MOST_ONCE
+                && context.delivery().routing().full().rejects(message.topic());
     }
 
     /** Refuses a message that cannot be retained if its publisher can be told, and pauses a publisher that outruns the journal. */

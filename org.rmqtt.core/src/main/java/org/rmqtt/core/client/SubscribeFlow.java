@@ -20,10 +20,12 @@ import org.rmqtt.api.packet.UnsubAck;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.plugin.AutoSubscriber;
 import org.rmqtt.api.plugin.FilterInterceptor;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
+import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
@@ -133,7 +135,9 @@ final class SubscribeFlow {
             String text = rewrite(entry.filter());
             Optional<TopicFilter> filter =
                     pending.packet.packetId() == AUTOMATIC ? TopicFilter.parse(text) : parse(text);
-            ReasonCode refusal = filter.isEmpty() ? ReasonCode.TOPIC_FILTER_INVALID : refusal(pending, filter.get());
+            ReasonCode refusal = filter.isEmpty()
+                    ? ReasonCode.TOPIC_FILTER_INVALID
+                    : refusal(pending, filter.get(), entry.options());
             if (refusal != null) {
                 pending.codes[place] = refusal;
             } else if (!authorize(pending, place, filter.get(), entry.options())) {
@@ -183,13 +187,21 @@ final class SubscribeFlow {
         return TopicCheck.parseFilter(policy, text);
     }
 
-    private ReasonCode refusal(Pending pending, TopicFilter filter) {
+    private ReasonCode refusal(Pending pending, TopicFilter filter, SubscriptionOptions options) {
         if (TopicCheck.refusal(policy, filter) != null
                 || RewrittenFilters.isNote(filter.text())
                 || mount(filter) == null) {
             return ReasonCode.TOPIC_FILTER_INVALID;
         }
+        boolean isForQueue = filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX);
+        if (isForQueue && options.qos().min(policy.limits().maxQos()) == QoS.AT_MOST_ONCE) {
+            if (client.nodeAccess().mayLog(context.loop())) {
+                LOG.info("Client {} cannot read a queue with QoS 0: subscribe with QoS 1", client.name());
+            }
+            return ReasonCode.IMPLEMENTATION_SPECIFIC_ERROR;
+        }
         if (filter.isShared()
+                && !isForQueue
                 && !client.limits().hasSharedSubscriptions()
                 && !connection.info().isInner()) {
             return ReasonCode.SHARED_SUBSCRIPTIONS_NOT_SUPPORTED;
@@ -239,8 +251,9 @@ final class SubscribeFlow {
             Permission permission, Pending pending, int place, TopicFilter filter, SubscriptionOptions options) {
         if (permission.allowed()) {
 
-            QoS granted = options.qos().min(policy.limits().maxQos());
             TopicFilter mounted = mount(filter);
+            QoS granted = options.qos().min(policy.limits().maxQos());
+            granted = readsQueue(mounted) ? granted.min(QoS.AT_LEAST_ONCE) : granted;
             pending.wanted.add(new Command.Filter(mounted, options.withQos(granted)));
             pending.places.add(place);
             String asked = pending.packet.entries().get(place).filter();
@@ -254,6 +267,13 @@ final class SubscribeFlow {
             client.denied(request(filter, options), permission);
             pending.codes[place] = ReasonCode.NOT_AUTHORIZED;
         }
+    }
+
+    private boolean readsQueue(TopicFilter filter) {
+        SharedGroup group = filter.isShared() ? context.delivery().routing().group(filter) : null;
+        return group == null
+                ? filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX)
+                : group.readsQueue();
     }
 
     private void submit(Pending pending) {

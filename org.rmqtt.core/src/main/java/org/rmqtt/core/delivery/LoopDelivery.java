@@ -390,6 +390,11 @@ public final class LoopDelivery {
         return forwarder;
     }
 
+    /** The routing table in use; any thread. */
+    public RoutingTable routing() {
+        return routing.current();
+    }
+
     /** The shared groups, as this loop serves them. */
     public SharedDelivery shared() {
         return shared;

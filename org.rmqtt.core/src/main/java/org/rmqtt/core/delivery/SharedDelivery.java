@@ -40,7 +40,7 @@ public final class SharedDelivery {
         List<SharedPick> members = new ArrayList<>(1);
         for (FilterRoutes routes : delivery.find(message.topic()).routes) {
             for (SharedGroup group : routes.groups()) {
-                SharedGroup.Member member = pick(message, group);
+                SharedGroup.Member member = group.readsQueue() ? null : pick(message, group);
                 if (member != null) {
                     members.add(pickOf(member));
                 }
@@ -80,7 +80,7 @@ public final class SharedDelivery {
     boolean route(Message message, FilterRoutes routes) {
         boolean any = false;
         for (SharedGroup group : routes.groups()) {
-            any |= route(message, group);
+            any |= !group.readsQueue() && route(message, group);
         }
         return any;
     }

@@ -39,12 +39,13 @@ import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
 
 /** The connection to one queue of a feed: makes batches of what the session sends, and PUBACKs of acknowledgements. */
-final class FeedConnection extends InnerConnection {
+class FeedConnection extends InnerConnection {
     private static final int BATCH = 256;
     private static final long WINDOW_BYTES = 8L << 20;
     private static final Duration LEAST_EXPIRY = Duration.ofDays(1);
 
     private final FeedSettings settings;
+    private final Set<String> filters;
     private final Consumer<Feed.Batch> reader;
     private final Runnable whenChanged;
     /** What is not acknowledged, the oldest first. */
@@ -120,29 +121,34 @@ final class FeedConnection extends InnerConnection {
         }
     }
 
-    /** Connects; this and all that follows up to {@link #connected} on any thread. */
     FeedConnection(
             SessionLoop loop,
-            LoopContexts gate,
-            String clientId,
+            int window,
             FeedSettings settings,
+            Set<String> filters,
             Consumer<Feed.Batch> reader,
             Runnable whenChanged) {
-        super(loop, settings.window(), settings.maxMessages());
+        super(loop, window, FeedQueue.sessionBound(settings));
         this.settings = settings;
+        this.filters = filters;
         this.reader = reader;
         this.whenChanged = whenChanged;
+    }
+
+    /** Connects; this and all that follows up to {@link #connected} on any thread. */
+    FeedConnection open(LoopContexts gate, String clientId) {
         long seconds = Math.min(
                 BrokerState.NEVER_EXPIRES,
                 Math.max(LEAST_EXPIRY.toSeconds(), settings.maxAge().toSeconds()));
         connect(gate, new Connect(MqttVersion.V5, clientId, false, 0, null, null, null, expiry(seconds)));
+        return this;
     }
 
     /** Subscribes, unless that is done or under way. */
     void subscribe() {
         onLoop(() -> {
             if (!isSubscribed()) {
-                subscribe(settings.filters(), settings.retained());
+                subscribe(filters, settings.retained());
             }
         });
     }
@@ -167,7 +173,7 @@ final class FeedConnection extends InnerConnection {
     void unsubscribe(List<String> filters) {
         if (!filters.isEmpty()) {
             onLoop(() -> {
-                isSubscribed &= Collections.disjoint(filters, settings.filters());
+                isSubscribed &= Collections.disjoint(filters, this.filters);
                 ask(new Unsubscribe(1, filters, PropertySet.NONE));
             });
         }
@@ -181,7 +187,7 @@ final class FeedConnection extends InnerConnection {
     }
 
     boolean isSubscribed() {
-        return isConnected() && (isSubscribed || settings.filters().isEmpty());
+        return isConnected() && (isSubscribed || filters.isEmpty());
     }
 
     /** Says whether batches may come, and looks at the queue. */
@@ -220,7 +226,7 @@ final class FeedConnection extends InnerConnection {
         return isClosed() ? Optional.empty() : Optional.ofNullable(newest).map(FeedConnection::forReader);
     }
 
-    private static Message forReader(Message message) {
+    static Message forReader(Message message) {
         return DirectTopics.isAppended(message.topic()) ? message.withTopic(Feed.APPENDED) : message;
     }
 
@@ -269,7 +275,7 @@ final class FeedConnection extends InnerConnection {
 
     @Override
     protected void connected() {
-        session().outbound().feed().bound(settings.maxBytes(), settings.maxAge());
+        session().outbound().feed().bound(settings);
         look();
         whenChanged.run();
     }
@@ -319,10 +325,19 @@ final class FeedConnection extends InnerConnection {
         if (filling == part) {
             filling = null;
         }
+        if (!part.isWithdrawn()) {
+            read(() -> reader.accept(part));
+        }
+    }
+
+    boolean isFlowing() {
+        return isFlowing;
+    }
+
+    /** Calls the plug-in. */
+    void read(Runnable call) {
         try {
-            if (!part.isWithdrawn()) {
-                reader.accept(part);
-            }
+            call.run();
         } catch (RuntimeException | LinkageError e) {
             session().context().services().hooks().failed("the reader of " + settings.name(), e);
             // all that it has not acknowledged comes again, in order

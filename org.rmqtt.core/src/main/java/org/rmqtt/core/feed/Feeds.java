@@ -7,19 +7,25 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.queue.Mailbox;
+import org.rmqtt.api.queue.WorkQueue;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
@@ -112,7 +118,17 @@ public final class Feeds {
         }
     }
 
-    private SessionLoop someLoop(long number) {
+    long self() {
+        return self;
+    }
+
+    /** Completes when the node has what was stored. */
+    public CompletionStage<Void> begun() {
+        return begun;
+    }
+
+    /** One of the loops, by any number that is not negative. */
+    public SessionLoop someLoop(long number) {
         return loops.get((int) (number % loops.size()));
     }
 
@@ -126,19 +142,44 @@ public final class Feeds {
 
     /** See {@code BrokerRuntime}. */
     public Feed feed(FeedSettings settings, Consumer<Feed.Batch> reader) {
-        NodeFeed feed = new NodeFeed(this, self, settings, reader);
-        if (open.putIfAbsent(settings.name(), feed) != null) {
-            throw new IllegalStateException("the feed " + settings.name() + " is already open");
+        AtomicReference<NodeFeed> feed = new AtomicReference<>();
+        Consumer<Feed.Batch> guarded = NodeFeed.oneAtATime(batch -> {
+            if (!feed.get().isClosed()) {
+                reader.accept(batch);
+            }
+        });
+        feed.set(new NodeFeed(this, settings, settings.filters(), connector(settings, guarded)));
+        return register(feed.get());
+    }
+
+    /** See {@code WorkQueues}. */
+    public WorkQueue workQueue(WorkQueue.Settings settings, Consumer<List<WorkQueue.Lease>> reader) {
+        return register(NodeWorkQueue.of(this, settings, reader));
+    }
+
+    /** See {@code WorkQueues}. */
+    public Mailbox mailbox(String name, LoopContext context, Consumer<Mailbox.Mail> receiver) {
+        NodeMailbox mailbox = new NodeMailbox(context, gate, cluster, name, receiver);
+        begun.thenRunAsync(mailbox::check, context.loop());
+        return mailbox;
+    }
+
+    private <T extends NodeFeed> T register(T feed) {
+        if (open.putIfAbsent(feed.name(), feed) != null) {
+            throw new IllegalStateException("the feed " + feed.name() + " is already open");
         }
         poke();
         return feed;
     }
 
-    Seat seat(String clientId, FeedSettings settings, Consumer<Feed.Batch> reader) {
-        return new Seat(
-                clientId,
-                self,
-                id -> new FeedConnection(someLoop(made.incrementAndGet()), gate, id, settings, reader, this::poke));
+    private Function<SessionLoop, FeedConnection> connector(FeedSettings settings, Consumer<Feed.Batch> reader) {
+        return on -> new FeedConnection(on, settings.window(), settings, settings.filters(), reader, this::poke);
+    }
+
+    Seat seat(String clientId, Function<SessionLoop, FeedConnection> connector) {
+        return new Seat(clientId, self, id -> connector
+                .apply(someLoop(made.incrementAndGet()))
+                .open(gate, id));
     }
 
     void closed(String name, NodeFeed feed) {
@@ -174,7 +215,7 @@ public final class Feeds {
                             Long.MAX_VALUE,
                             Duration.ofSeconds(Math.max(1, client.expirySeconds())),
                             false);
-                    found.add(new Retiring(name, seat(client.clientId(), same, batch -> {}), node == 0));
+                    found.add(new Retiring(name, seat(client.clientId(), connector(same, batch -> {})), node == 0));
                 }
             }
         }

@@ -6,8 +6,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.Message;
@@ -17,12 +19,13 @@ import org.rmqtt.state.InnerIds;
  * A feed on one node. A node that is alone reads a queue of its own, the nodes of a cluster a common one: so two queues of
  * one name never meet when a node joins. The one that is not current any more is read to its end first (ADR 63).
  */
-final class NodeFeed implements Feed {
+class NodeFeed implements Feed {
     /** The node that has the content of a vacant queue is given so many looks to take it; each further node as many more. */
     private static final int STEP_LOOKS = 4;
 
     private final Feeds feeds;
     private final FeedSettings settings;
+    private final Set<String> filters;
     private final Seat own;
     private final Seat common;
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
@@ -32,27 +35,37 @@ final class NodeFeed implements Feed {
     /** The queue that messages are appended to; null while there is none. */
     private volatile Seat target;
 
-    NodeFeed(Feeds feeds, long self, FeedSettings settings, Consumer<Batch> reader) {
+    NodeFeed(Feeds feeds, FeedSettings settings, Set<String> filters, Function<SessionLoop, FeedConnection> connector) {
         this.feeds = feeds;
         this.settings = settings;
-        // the two queues may be on different loops
-        Object oneAtATime = new Object();
-        Consumer<Batch> guarded = batch -> {
-            synchronized (oneAtATime) {
-                if (!isClosed) {
-                    reader.accept(batch);
-                }
+        this.filters = filters;
+        own = feeds.seat(InnerIds.feed(feeds.self(), settings.name()), connector);
+        common = feeds.seat(InnerIds.feed(0, settings.name()), connector);
+    }
+
+    /** The two queues of a feed may be on different loops. */
+    static <T> Consumer<T> oneAtATime(Consumer<T> reader) {
+        Object lock = new Object();
+        return batch -> {
+            synchronized (lock) {
+                reader.accept(batch);
             }
         };
-        own = feeds.seat(InnerIds.feed(self, settings.name()), settings, guarded);
-        common = feeds.seat(InnerIds.feed(0, settings.name()), settings, guarded);
+    }
+
+    String name() {
+        return settings.name();
+    }
+
+    boolean isClosed() {
+        return isClosed;
     }
 
     Stream<Seat> seats() {
         return Stream.of(own, common);
     }
 
-    private Stream<FeedConnection> connections() {
+    Stream<FeedConnection> connections() {
         return seats().flatMap(seat -> seat.connection().stream());
     }
 
@@ -69,7 +82,7 @@ final class NodeFeed implements Feed {
         Seat former = current == own ? common : own;
         target = current.exists() ? current : former.exists() ? former : null;
         current.takeAfter(current == common && common.isAway() ? STEP_LOOKS * (rank + 1) : 0);
-        current.subscribe(settings.filters());
+        current.subscribe(filters);
         boolean isCovered = current.isSubscribed()
                 || current.isElsewhere()
                         && (current.hasFilters() || settings.filters().isEmpty());

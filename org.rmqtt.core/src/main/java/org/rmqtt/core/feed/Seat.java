@@ -23,6 +23,7 @@ final class Seat {
                             client.isOnline(),
                             client.subscriptions().stream()
                                     .map(Subscription::text)
+                                    .filter(text -> !text.equals(Subscription.FULL))
                                     .toList());
         }
     }

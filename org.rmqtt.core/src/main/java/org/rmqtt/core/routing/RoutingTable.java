@@ -1,7 +1,9 @@
 package org.rmqtt.core.routing;
 
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -41,6 +43,7 @@ public final class RoutingTable implements StateObserver {
     private final LongAdder subscriptions = new LongAdder();
     private final LongAdder sharedSubscriptions = new LongAdder();
     private final AtomicLong stamp = new AtomicLong();
+    private final FullSessions full = new FullSessions(() -> indexes().newFilterIndex(), this::group);
     private volatile Function<String, LocalClient> relays = clientId -> null;
     private volatile FilterIndex<FilterRoutes> tree;
     /** The creator of the tree. */
@@ -129,6 +132,11 @@ public final class RoutingTable implements StateObserver {
         return weight;
     }
 
+    /** The client ids of all sessions; a live view for any thread. */
+    public Set<String> clients() {
+        return Collections.unmodifiableSet(homes.keySet());
+    }
+
     /** Whether a client has a session on any node; any thread. */
     public boolean hasClient(String clientId) {
         return homes.containsKey(clientId);
@@ -136,9 +144,19 @@ public final class RoutingTable implements StateObserver {
 
     /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */
     public SharedGroup.Member member(TopicFilter filter, String clientId) {
-        FilterRoutes routes = tree.get(filter.filter());
-        SharedGroup group = routes == null ? null : routes.group(filter.filter(), filter.group());
+        SharedGroup group = group(filter);
         return group == null ? null : group.member(clientId);
+    }
+
+    /** The group of a shared filter, or null; any thread. */
+    public SharedGroup group(TopicFilter filter) {
+        FilterRoutes routes = tree.get(filter.filter());
+        return routes == null ? null : routes.group(filter.filter(), filter.group());
+    }
+
+    /** The sessions that reject publishers; any thread. */
+    public FullSessions full() {
+        return full;
     }
 
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
@@ -304,6 +322,7 @@ public final class RoutingTable implements StateObserver {
 
     @Override
     public void subscribed(ClientRecord client, Subscription subscription) {
+        full.subscribed(client, subscription);
         entryBytes += StateWeight.subscription(subscription.text());
         String filter = subscription.matched();
         FilterRoutes known = subscription.isShared()
@@ -377,6 +396,7 @@ public final class RoutingTable implements StateObserver {
 
     @Override
     public void replaced(ClientRecord client, Subscription subscription) {
+        full.subscribed(client, subscription);
         if (subscription.route() instanceof LocalSubscription local) {
             local.replace(subscription.options());
         }
@@ -388,6 +408,7 @@ public final class RoutingTable implements StateObserver {
 
     @Override
     public void unsubscribed(ClientRecord client, Subscription subscription) {
+        full.unsubscribed(client, subscription);
         String filter = subscription.matched();
         FilterRoutes routes = tree.get(filter);
         if (routes instanceof ManyRoutes many) {

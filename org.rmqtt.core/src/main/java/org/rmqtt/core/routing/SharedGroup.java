@@ -5,7 +5,9 @@ import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.InnerIds;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {
@@ -14,11 +16,13 @@ public final class SharedGroup {
     private final String name;
     private volatile Member[] members = NOBODY;
     private volatile Part part;
+    private volatile boolean readsQueue;
 
     private record Part(Member[] of, SharedGroup group) {}
 
     SharedGroup(String name) {
         this.name = name;
+        this.readsQueue = name.startsWith(WorkQueues.GROUP_PREFIX);
     }
 
     /**
@@ -59,6 +63,15 @@ public final class SharedGroup {
         return members;
     }
 
+    /** Whether the members get their messages from a work queue, and none by routing. */
+    public boolean readsQueue() {
+        return readsQueue;
+    }
+
+    private static boolean isQueue(String clientId) {
+        return InnerIds.workQueue(clientId).isPresent();
+    }
+
     /** The member that has this client identifier, or null. */
     public Member member(String clientId) {
         for (Member member : members) {
@@ -82,6 +95,7 @@ public final class SharedGroup {
     }
 
     void put(Member member) {
+        readsQueue = readsQueue || isQueue(member.clientId());
         Member[] old = members;
         for (int i = 0; i < old.length; i++) {
             if (old[i].clientId().equals(member.clientId())) {
@@ -104,6 +118,9 @@ public final class SharedGroup {
                 System.arraycopy(old, 0, shrunk, 0, i);
                 System.arraycopy(old, i + 1, shrunk, i, shrunk.length - i);
                 members = shrunk;
+                if (isQueue(clientId)) {
+                    readsQueue = Arrays.stream(shrunk).map(Member::clientId).anyMatch(SharedGroup::isQueue);
+                }
                 return;
             }
         }

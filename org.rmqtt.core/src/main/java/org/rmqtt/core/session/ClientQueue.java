@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The messages that wait for the client of a session, bounded in number. If memory is short, only the first and the newest ones are in it,
  * and the journal has the others until the client comes to them. What the journal does not have is dropped then, the oldest first.
- * A full queue drops a new QoS 0 message; for QoS 1 and 2 it drops its oldest QoS 0 message, or else its oldest one.
+ * A full queue drops a new QoS 0 message; for QoS 1 and 2 it drops its oldest QoS 0 message, or else its oldest one, unless it has a {@link QueueLimit}.
  * Confined to the session's loop.
  */
 final class ClientQueue implements Iterable<Queued> {
@@ -140,8 +140,8 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
-        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow())
-                >= outbound.maxQueued()) {
+        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow()) >= outbound.maxQueued()
+                && (entry.qos() == QoS.AT_MOST_ONCE || !outbound.rejectsWhenFull())) {
             if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
@@ -173,15 +173,22 @@ final class ClientQueue implements Iterable<Queued> {
         last().put(entry);
     }
 
+    /** Takes back a message that is older than all others. */
+    void putFirst(Queued entry) {
+        near.putFirst(entry);
+    }
+
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
-        far.bytes = outbound.feed() == null ? shelf.recoveredBytes() : 0;
+        far.bytes = outbound.feed() == null || outbound.feed().countsRecovered() ? shelf.recoveredBytes() : 0;
     }
 
     /** An earlier process may have had another bound. */
     void trim() {
-        while (size() > Math.max(1, outbound.maxQueued())) {
+        while (size() > Math.max(1, outbound.maxQueued())
+                && !outbound.rejectsWhenFull()
+                && !outbound.session().rejectsPublishers()) {
             dropOldest();
         }
     }

@@ -3,6 +3,8 @@ package org.rmqtt.core.session;
 import java.time.Duration;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.routing.Share;
@@ -23,6 +25,14 @@ public final class FeedQueue {
     private final Outbound outbound;
     private final long node;
     private final boolean isLink;
+
+    /** Null unless it is a work queue. */
+    private final LeaseWindow leases;
+
+    /** Null until a plug-in opens the feed on this node. */
+    private WhenFull whenFull;
+
+    private int maxMessages = Integer.MAX_VALUE;
     private long maxBytes = Long.MAX_VALUE;
     private long maxAgeMillis = Long.MAX_VALUE;
     private long dropped;
@@ -38,6 +48,7 @@ public final class FeedQueue {
         this.outbound = outbound;
         this.node = node;
         this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) > 0;
+        this.leases = InnerIds.workQueue(outbound.session().clientId()).isPresent() ? new LeaseWindow(outbound) : null;
     }
 
     /** What a message counts for. */
@@ -49,6 +60,49 @@ public final class FeedQueue {
     public void bound(long bytes, Duration age) {
         maxBytes = bytes;
         maxAgeMillis = age.toMillis();
+    }
+
+    /** The same with a policy for a full queue. */
+    public void bound(FeedSettings settings) {
+        bound(settings.maxBytes(), settings.maxAge());
+        maxMessages = settings.maxMessages();
+        whenFull = settings.whenFull();
+    }
+
+    /** The bound in messages that the session of a feed gets. It holds without the plug-in too, so one that must not drop has none. */
+    public static int sessionBound(FeedSettings settings) {
+        return settings.whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : settings.maxMessages();
+    }
+
+    WhenFull whenFull() {
+        return whenFull;
+    }
+
+    /** Null unless it is a work queue. */
+    public LeaseWindow leases() {
+        return leases;
+    }
+
+    /** Whether the size of a recovered backlog counts, although it is an estimate after a failover. */
+    boolean countsRecovered() {
+        return leases != null || outbound.maxQueued() == Integer.MAX_VALUE;
+    }
+
+    /** The queue in relation to its nearest limit. */
+    double usage() {
+        long messages = (long) outbound.queued() + (leases == null ? 0 : leases.size());
+        long bytes = outbound.queue().bytes() + (leases == null ? 0 : leases.bytes());
+        return messages == 0 ? 0 : Math.max((double) messages / maxMessages, (double) bytes / maxBytes);
+    }
+
+    /** Leases what the window of a work queue has room for. */
+    void lease() {
+        boolean goesOn = true;
+        while (goesOn) {
+            // leased messages are never dropped, so they have limits of their own
+            boolean hasRoom = whenFull == WhenFull.REJECT || leases.size() < maxMessages && leases.bytes() < maxBytes;
+            goesOn = prune() && hasRoom && leases.leaseNext();
+        }
     }
 
     /** In a cluster, the queue of one node is for what is published there. */
@@ -67,6 +121,7 @@ public final class FeedQueue {
     boolean admits(Queued entry) {
         return entry.qos() != QoS.AT_MOST_ONCE
                 || outbound.queue().inMemory() < MOST_IN_MEMORY
+                        && (whenFull != WhenFull.REJECT || usage() < 1)
                         && outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
     }
 
@@ -103,7 +158,7 @@ public final class FeedQueue {
     }
 
     private boolean isTooLarge() {
-        return outbound.queue().bytes() > maxBytes;
+        return outbound.queue().bytes() > maxBytes && whenFull != WhenFull.REJECT;
     }
 
     /** Drops from the head what is too much or too old; tells whether the head is to be sent. */
@@ -142,6 +197,9 @@ public final class FeedQueue {
      * @param underWay how many more the caller drops, which the reader has got
      */
     public long clear(int underWay) {
+        if (leases != null) {
+            leases.withdraw();
+        }
         unwanted = outbound.queued();
         int sent = underWay + outbound.inflightMessages().forgetAll();
         long count = (long) unwanted + sent;
@@ -154,10 +212,17 @@ public final class FeedQueue {
     public Feed.Queue view() {
         outbound.drain();
         Queued head = outbound.queue().peek();
-        return new Feed.Queue(
-                (long) outbound.queued() + outbound.inflight(),
-                outbound.queue().bytes(),
-                head == null ? 0 : head.message().createdMillis(),
-                dropped);
+        long oldest = head == null ? 0 : head.message().createdMillis();
+        return leases == null || leases.size() == 0
+                ? new Feed.Queue(
+                        (long) outbound.queued() + outbound.inflight(),
+                        outbound.queue().bytes(),
+                        oldest,
+                        dropped)
+                : new Feed.Queue(
+                        (long) outbound.queued() + leases.size(),
+                        outbound.queue().bytes() + leases.bytes(),
+                        leases.oldestMillis(),
+                        dropped);
     }
 }

@@ -21,6 +21,9 @@ final class Inflight {
 
     /** Its entry in the inbox; null if it is not persisted. */
     InboxEntry stored;
+    /** Null unless the message belongs to a work queue. */
+    QueueDeliveries.Entry ofQueue;
+
     /** PUBREC has come and is not kept yet: PUBREL waits for that. */
     boolean isReleasing;
     /** Whether its first transmission waits for a commit. */

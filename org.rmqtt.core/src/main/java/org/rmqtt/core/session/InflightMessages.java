@@ -12,6 +12,7 @@ import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
+import org.rmqtt.api.queue.QueueConsumer.Outcome;
 
 /**
  * The QoS 1 and 2 messages that have been sent to a client: the receive window, acknowledgements and retransmission. Confined to
@@ -27,6 +28,7 @@ public final class InflightMessages {
     // these live as long as the connection
     private boolean v5;
     private int quota;
+    private volatile char capacity;
     private long retryNanos;
     private boolean isFinishing;
 
@@ -63,6 +65,11 @@ public final class InflightMessages {
     /** Whether the window has room for one more message. */
     boolean hasRoom() {
         return quota > 0 && !isFinishing;
+    }
+
+    /** How many messages the connection may have in flight; 0 without one. Any thread. */
+    int capacity() {
+        return capacity;
     }
 
     boolean isFinishing() {
@@ -159,6 +166,7 @@ public final class InflightMessages {
         v5 = isV5;
         isFinishing = false;
         quota = Math.min(receiveMaximum, policy.maxInflight());
+        capacity = (char) quota;
         retryNanos = v5 ? 0 : policy.retryInterval().toNanos();
         resend = window.size() == 0 ? null : new ArrayDeque<>(window.inOrder());
         if (resend != null) {
@@ -167,6 +175,7 @@ public final class InflightMessages {
     }
 
     void detach() {
+        capacity = 0;
         resend = null;
     }
 
@@ -246,10 +255,10 @@ public final class InflightMessages {
             if (nowNanos - inflight.sentNanos < retryNanos || !connection.isWritable()) {
                 return;
             }
-            inflight.sentNanos = nowNanos;
+            inflight.sentNanos = inflight.ofQueue == null ? nowNanos : inflight.sentNanos;
             if (inflight.state == InflightState.RELEASED) {
                 sendPubRel(inflight);
-            } else {
+            } else if (inflight.ofQueue == null) {
                 repeat(inflight, outbound.shown(inflight.message));
             }
         }
@@ -276,6 +285,9 @@ public final class InflightMessages {
         Inflight inflight = window.get(packet.packetId());
         if (inflight == null || inflight.qos != QoS.AT_LEAST_ONCE) {
             return inflight == null;
+        }
+        if (inflight.ofQueue != null) {
+            inflight.ofQueue.delivery().end(packet.reason().isError() ? Outcome.REJECTED : Outcome.ACKNOWLEDGED);
         }
         complete(inflight, true);
         return true;

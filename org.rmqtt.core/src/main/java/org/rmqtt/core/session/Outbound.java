@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -8,6 +9,7 @@ import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.MessageTime;
@@ -51,6 +53,9 @@ public final class Outbound {
 
     private Revoked revoked;
 
+    /** Null until the session rejects publishers when it is full. */
+    private QueueLimit limit;
+
     /** The topics that the client may receive; null for all. It stays while the client is offline. */
     private Predicate<String> readable;
 
@@ -69,6 +74,9 @@ public final class Outbound {
     private TokenBucket tokens;
 
     private long attachedMillis;
+
+    /** Null unless the client reads a work queue. */
+    private QueueDeliveries queueDeliveries;
 
     Outbound(Session session) {
         this.session = session;
@@ -131,7 +139,43 @@ public final class Outbound {
 
     /** Whether anything waits for room in the window. */
     boolean hasBacklog() {
-        return !queue.isEmpty() || debt != null;
+        return !queue.isEmpty() || debt != null || queueDeliveries != null && queueDeliveries.hasUnsent();
+    }
+
+    /** Only while the client is connected. */
+    QueueDeliveries queueDeliveries() {
+        queueDeliveries = queueDeliveries == null ? new QueueDeliveries(this) : queueDeliveries;
+        return queueDeliveries;
+    }
+
+    /** The policy at the limit; null for a feed that no plug-in has opened on this node. */
+    WhenFull whenFull() {
+        return feed == null ? session.context().services().registry().whenFull() : feed.whenFull();
+    }
+
+    boolean rejectsWhenFull() {
+        return whenFull() == WhenFull.REJECT;
+    }
+
+    private void updateLimit() {
+        if (limit == null && (rejectsWhenFull() && (feed != null || !queue.isEmpty()) || session.rejectsPublishers())) {
+            limit = new QueueLimit(this);
+        }
+        if (limit != null) {
+            limit.update();
+        }
+    }
+
+    /** For a full session, whose client may be offline: drops the expired messages at the head of the queue. */
+    void reviewLimit() {
+        long now = session.context().env().currentTimeMillis();
+        for (Queued head = queue.peek(); head != null && isExpired(head, now); head = queue.peek()) {
+            drop(queue.take(), DropReason.EXPIRED);
+        }
+        if (queue.peek() == null) {
+            queue.readAhead();
+        }
+        drain();
     }
 
     /** How many are under way. */
@@ -164,6 +208,8 @@ public final class Outbound {
             if (write(message, qos, retain, subscriptionIds, frames, share, kept)) {
                 counters().delivered(message.createdMillis());
             }
+        } else if (connection instanceof MessageSink sink) {
+            sink.accept(message);
         } else {
             enqueue(held == null ? queue : held.live, new Queued(message, qos, retain, subscriptionIds, share, kept));
             if (queue.size() == 1) {
@@ -171,6 +217,10 @@ public final class Outbound {
                 drain();
             } else if (feed != null) {
                 feed.grown();
+            }
+            updateLimit();
+            if (limit != null && isStored) {
+                limit.delayPublisher(message);
             }
         }
     }
@@ -399,13 +449,19 @@ public final class Outbound {
     /** Writes what waits, in order, as far as the client takes it. */
     public void drain() {
         assert session.loop().isInside();
-        if (feed == null || feed.prune()) {
+        if (feed != null && feed.leases() != null) {
+            feed.lease();
+        } else if (feed == null || feed.prune()) {
             write();
+        }
+        if (queueDeliveries != null && !inflight.isResending()) {
+            queueDeliveries.write();
         }
         if (connection != null) {
             queue.readAhead();
         }
         updateQuota();
+        updateLimit();
     }
 
     private void write() {
@@ -463,7 +519,8 @@ public final class Outbound {
 
     /** The listener's default lifetime does not apply to the retained message of a topic. */
     private boolean isExpired(Queued entry, long now) {
-        return entry.isExpired(now, policy.expiry().message())
+        return entry.isExpired(
+                        now, policy == null ? Duration.ZERO : policy.expiry().message())
                 && (entry.message().isExpired(now) || !isRetained(entry.message()));
     }
 
@@ -556,6 +613,13 @@ public final class Outbound {
     }
 
     void detach() {
+        if (queueDeliveries != null) {
+            queueDeliveries.close();
+            queueDeliveries = null;
+        }
+        if (feed != null && feed.leases() != null) {
+            feed.leases().close();
+        }
         if (connection != null) {
             connection = null;
             inflight.persistSent();

@@ -112,10 +112,13 @@ record OutboundContent(Outbound outbound) {
         for (Inflight sent : window().inOrder()) {
             if (sent.stored == null && sent.state == InflightState.RELEASED) {
                 sent.stored = inbox.released(sent.packetId);
-            } else if (sent.stored == null) {
+            } else if (sent.stored == null && sent.ofQueue == null) {
                 sent.stored = inbox.hold(sent.message, sent.qos, sent.retain, sent.subscriptionIds, sent.share);
                 inbox.append(sent.stored, sent.packetId, true);
             }
+        }
+        if (outbound.feed() != null && outbound.feed().leases() != null) {
+            outbound.feed().leases().replaceAll(this::persisted);
         }
         queue().replaceAll(this::persisted);
     }

@@ -314,9 +314,14 @@ public final class Session implements LocalClient {
         return rewritten;
     }
 
-    /** How many of its {@link #subscriptions} are notes of those. */
+    /** How many of its {@link #subscriptions} are notes. */
     public int rewrites() {
-        return rewritten == null ? 0 : rewritten.size();
+        return (rewritten == null ? 0 : rewritten.size()) + (rejectsPublishers() ? 1 : 0);
+    }
+
+    /** Whether all nodes reject the publishers of its topics; any thread. */
+    public boolean rejectsPublishers() {
+        return context.delivery().routing().full().contains(clientId);
     }
 
     /** The client does not have a filter in the place of another one. */

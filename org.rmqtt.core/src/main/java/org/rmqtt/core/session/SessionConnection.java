@@ -7,6 +7,9 @@ public interface SessionConnection {
     /** How long the session lives without the connection. */
     long sessionExpirySeconds();
 
+    /** Disconnects the client, and logs why; its session stays. */
+    void expel(ReasonCode reason, String detail);
+
     /** The session belongs to somebody else now, or is over; it has detached already. */
     void loseSession(ReasonCode reason, String detail);
 }

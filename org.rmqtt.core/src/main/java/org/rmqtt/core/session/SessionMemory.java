@@ -44,6 +44,11 @@ final class SessionMemory {
                 || loop().budget().admitsAtOnce(bytes, LoopMemory.weigh(message));
     }
 
+    /** What the session holds, in relation to half of what it may hold. */
+    double usage() {
+        return 2.0 * bytes / Math.max(1, loop().budget().free());
+    }
+
     /** Whether the session has more than its part while others need it. */
     boolean isTooMuch() {
         return loop().budget().isTight() && bytes > loop().budget().free();

@@ -8,6 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.memory.StateWeight;
 
@@ -17,6 +18,7 @@ public final class SessionRegistry {
     private final ConcurrentMap<Tenant, TenantUsage> tenants = new ConcurrentHashMap<>();
     private final LongAdder identityBytes = new LongAdder();
     private volatile boolean storesQos0 = true;
+    private volatile WhenFull whenFull = WhenFull.DROP_OLDEST;
 
     /** The session of a client, or null. */
     public Session get(String clientId) {
@@ -116,6 +118,15 @@ public final class SessionRegistry {
     /** Sets whether offline sessions queue QoS 0 messages. */
     public void setStoresQos0(boolean stores) {
         storesQos0 = stores;
+    }
+
+    /** Sets the policy for the queues of clients. */
+    public void setWhenFull(WhenFull policy) {
+        whenFull = policy;
+    }
+
+    WhenFull whenFull() {
+        return whenFull;
     }
 
     boolean storesQos0() {

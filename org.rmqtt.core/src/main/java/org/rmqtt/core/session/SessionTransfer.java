@@ -31,8 +31,9 @@ public final class SessionTransfer {
 
     /** The session continues on another node: returns what is in memory, and empties the session. */
     public SessionContent leave() {
-        SessionContent content = content();
+        // first, so that the messages of work queues return to those
         session.disconnect("the session moved to another node");
+        SessionContent content = content();
         session.empty(Residence.TRANSFERRED);
         return content;
     }

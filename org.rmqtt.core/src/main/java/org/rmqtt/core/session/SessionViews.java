@@ -129,6 +129,15 @@ public final class SessionViews {
                 .next();
     }
 
+    /** Lets full sessions drop what has expired, and accept messages again if they can. */
+    public static void reviewLimits(Iterable<Session> sessions) {
+        new SessionViews(sessions, session -> {
+                    session.outbound().reviewLimit();
+                    return true;
+                })
+                .next();
+    }
+
     private void next() {
         Map<SessionLoop, List<Session>> step = new LinkedHashMap<>();
         for (int i = 0; i < STEP && sessions.hasNext(); i++) {

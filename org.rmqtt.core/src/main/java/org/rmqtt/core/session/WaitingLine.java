@@ -114,7 +114,21 @@ final class WaitingLine implements Iterable<Queued> {
         if (entries == null || span == entries.length) {
             resize();
         }
-        int slot = slot(span++);
+        fill(slot(span++), entry);
+    }
+
+    /** Takes back a message that is older than all others. */
+    void putFirst(Queued entry) {
+        if (entries == null || span == entries.length) {
+            resize();
+        }
+        head = slot(-1);
+        span++;
+        scanned = 0;
+        fill(head, entry);
+    }
+
+    private void fill(int slot, Queued entry) {
         entries[slot] = entry;
         holdings[slot] = outbound.memory().hold(entry.message());
         size++;

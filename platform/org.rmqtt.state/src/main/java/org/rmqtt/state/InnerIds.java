@@ -1,5 +1,6 @@
 package org.rmqtt.state;
 
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -12,6 +13,9 @@ public final class InnerIds {
     private static final String LINK = "$node/";
     private static final Pattern OF_LINK =
             Pattern.compile(Pattern.quote(FEED) + "\\d+/" + Pattern.quote(LINK) + "(\\d{1,10})");
+
+    /** What the name of a work queue's feed begins with. */
+    public static final String WORK_QUEUE = "$queue/";
 
     private InnerIds() {}
 
@@ -39,6 +43,19 @@ public final class InnerIds {
     /** That of the session which stores the delayed messages that a node of a cluster has accepted. */
     public static String delayed(long node) {
         return INNER + "delayed/" + node;
+    }
+
+    /** The name of the work queue that has this client id; empty for any other client. */
+    public static Optional<String> workQueue(String clientId) {
+        Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;
+        return parts != null && parts.matches() && parts.group(2).startsWith(WORK_QUEUE)
+                ? Optional.of(parts.group(2).substring(WORK_QUEUE.length()))
+                : Optional.empty();
+    }
+
+    /** That of a node's mailbox. */
+    public static String mailbox(long node, String name) {
+        return INNER + "mailbox/" + node + "/" + name;
     }
 
     /** That of a publisher. */

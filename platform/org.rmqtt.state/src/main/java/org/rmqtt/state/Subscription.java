@@ -17,6 +17,9 @@ public final class Subscription {
     /** A filter that begins so only notes something for its session, and matches no message. */
     public static final String NOTE = "$rmqtt/as/";
 
+    /** The note of a session whose queue is full and rejects publishers. */
+    public static final String FULL = NOTE + "full";
+
     private final Object filter;
     private SubscriptionOptions options;
     private Object route;

@@ -18,6 +18,7 @@ import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.feed.WhenFull;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -115,7 +116,8 @@ final class Bridge implements BridgeControl {
                 settings.number(asRmqtt ? "message_channel_capacity" : "queue.max_messages"),
                 settings.size("queue.max_size"),
                 settings.duration("queue.max_age"),
-                settings.flag("on_every_node"));
+                settings.flag("on_every_node"),
+                WhenFull.valueOf(settings.text("queue.when_full").toUpperCase(Locale.ROOT)));
     }
 
     Site site() {

@@ -17,6 +17,7 @@ enum ShippedPlugin {
     TOPIC_REWRITE("org.rmqtt.topic.TopicRewrite$Config"),
     AUTO_SUBSCRIPTION("org.rmqtt.topic.AutoSubscription$Config"),
     P2P_MESSAGING("org.rmqtt.topic.P2pMessaging$Config"),
+    QUEUE("org.rmqtt.queue.QueueConfig"),
     SPARKPLUG("org.rmqtt.sparkplug.SparkplugConfig"),
     SYS_TOPIC("org.rmqtt.sys.topic.SysTopic$Config"),
     WEB_HOOK("org.rmqtt.web.hook.WebHook$Config"),

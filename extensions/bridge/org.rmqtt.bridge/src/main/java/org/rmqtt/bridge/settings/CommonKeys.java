@@ -87,6 +87,10 @@ public final class CommonKeys {
                         name = "queue.max_size",
                         absent = "1GB",
                         takes = @Takes(value = SIZE, from = "1KB", to = "1000GB")),
+                @Key(
+                        name = "queue.when_full",
+                        absent = "drop_oldest",
+                        takes = @Takes(words = {"drop_oldest", "reject"})),
                 @Key(name = "queue.max_age", absent = "7d", takes = @Takes(value = DURATION, from = "1s", to = ALWAYS)),
                 @Key(
                         name = "max_inflight",

@@ -1,0 +1,245 @@
+package org.rmqtt.queue;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.queue.QueueConsumer;
+import org.rmqtt.api.queue.QueueConsumer.Outcome;
+import org.rmqtt.api.queue.WorkQueues;
+
+/**
+ * Serves the consumers of one queue that are connected to this node, for any node that dispatches it. There are two such nodes while one drains
+ * what it had queued before it joined the cluster. Confined to the queue's loop.
+ */
+final class Agent {
+    private final QueueDefinition definition;
+    private final List<TopicFilter> groups;
+    private final WorkQueues core;
+    private final Link.Context context;
+    private final QueueCounters counters;
+    private final Executor loop;
+    private final Runnable flushSoon;
+
+    private final Map<Long, Link> links = new TreeMap<>();
+
+    /** The links that have not reported {@link Frame.Op#CLEAR}, and are not being checked for it. */
+    private final Set<Link> uncleared = new LinkedHashSet<>();
+
+    /** The links that have, and that know the consumers. */
+    private final Set<Link> cleared = new LinkedHashSet<>();
+
+    private final Map<QueueConsumer, Member> members = new LinkedHashMap<>();
+    private final Map<Integer, Member> membersById = new HashMap<>();
+
+    /** Those that have neither ended nor timed out, the oldest first. */
+    private final Set<Handover> active = new LinkedHashSet<>();
+
+    /** Filled by the consumers' loops. */
+    private final Queue<Ending> endings = new ConcurrentLinkedQueue<>();
+
+    private int lastId;
+
+    /** A consumer; one that has subscribed with {@code $share} is treated as MQTT 5.0 section 4.8.2 demands. */
+    record Member(int id, QueueConsumer consumer, boolean isShared) {}
+
+    private record Ending(Handover handover, Outcome outcome) {}
+
+    Agent(
+            QueueDefinition definition,
+            WorkQueues core,
+            Link.Context context,
+            QueueCounters counters,
+            Executor loop,
+            Runnable flushSoon) {
+        this.definition = definition;
+        this.groups = definition.groups();
+        this.core = core;
+        this.context = context;
+        this.counters = counters;
+        this.loop = loop;
+        this.flushSoon = flushSoon;
+    }
+
+    int consumers() {
+        return members.size();
+    }
+
+    void tick() {
+        flush();
+        updateMembers();
+        expire();
+        for (Link link : List.copyOf(links.values())) {
+            if (link.hasTimedOut()) {
+                close(link);
+            } else {
+                link.tick();
+            }
+        }
+        List.copyOf(uncleared).forEach(this::checkClear);
+    }
+
+    private void updateMembers() {
+        Set<QueueConsumer> gone = new LinkedHashSet<>(members.keySet());
+        for (TopicFilter group : groups) {
+            for (QueueConsumer consumer : core.consumers(group)) {
+                if (!gone.remove(consumer)) {
+                    Member member =
+                            new Member(++lastId, consumer, !group.group().startsWith(WorkQueues.GROUP_PREFIX));
+                    members.put(consumer, member);
+                    membersById.put(member.id, member);
+                    cleared.forEach(link -> announce(link, member));
+                }
+            }
+        }
+        gone.forEach(this::remove);
+    }
+
+    private static void announce(Link link, Member member) {
+        link.add(Frame.Op.JOIN, member.id, member.consumer.window(), member.isShared ? 1 : 0);
+    }
+
+    private void remove(QueueConsumer consumer) {
+        Member member = members.remove(consumer);
+        if (member != null) {
+            membersById.remove(member.id);
+            cleared.forEach(link -> link.add(Frame.Op.LEAVE, member.id, 0, 0));
+        }
+    }
+
+    private void expire() {
+        for (Iterator<Handover> each = active.iterator(); each.hasNext(); ) {
+            Handover handover = each.next();
+            if (handover.timeoutAt > context.ticks().now()) {
+                return;
+            }
+            each.remove();
+            boolean wasSent = !handover.withdraw();
+            counters.add(QueueCounters.Name.TIMEOUTS, wasSent ? 1 : 0);
+            if (wasSent && handover.member.isShared) {
+                // another member may get the message only when this connection is lost
+                handover.member.consumer.disconnect(
+                        "it has not acknowledged a message of the queue " + definition.name() + " within ack_timeout");
+            } else {
+                handover.link.add(Frame.Op.TIMEOUT, handover.id, wasSent ? 1 : 0, 0);
+            }
+        }
+    }
+
+    private void checkClear(Link link) {
+        uncleared.remove(link);
+        CompletableFuture<Boolean> isBusy = CompletableFuture.completedFuture(false);
+        if (definition.isOrdered()) {
+            for (QueueConsumer consumer : members.keySet()) {
+                isBusy = isBusy.thenCombine(consumer.hasInFlight(definition.ackTimeout()), Boolean::logicalOr);
+            }
+        }
+        var unused = isBusy.thenAcceptAsync(busy -> checked(link, busy), loop);
+    }
+
+    /** The consumers are announced only when the node is clear, since new deliveries would keep it busy. */
+    private void checked(Link link, boolean isBusy) {
+        if (isBusy && link.isOpen()) {
+            uncleared.add(link);
+        } else if (link.isOpen()) {
+            cleared.add(link);
+            members.values().forEach(member -> announce(link, member));
+            link.add(Frame.Op.CLEAR, 0, 0, 0);
+            flushSoon.run();
+        }
+    }
+
+    void onFrame(long node, Frame frame) {
+        Link link = links.get(node);
+        boolean isKnown = link != null && link.id() == frame.link();
+        if (frame.sequence() == 0) {
+            if (!isKnown) {
+                open(node, frame);
+            }
+        } else if (link != null && isKnown) {
+            if (link.accept(frame)) {
+                deliver(link, frame);
+            } else {
+                close(link);
+            }
+        } else if (frame.sequence() != Frame.CLOSE) {
+            context.close(node, frame.link(), false);
+        }
+    }
+
+    private void open(long node, Frame first) {
+        Link before = links.get(node);
+        if (before != null) {
+            close(before);
+        }
+        updateMembers();
+        Link link = new Link(context, node, first.link(), false);
+        link.accept(first);
+        links.put(node, link);
+        link.tick();
+        checkClear(link);
+    }
+
+    private void deliver(Link link, Frame frame) {
+        Map<Integer, List<Handover>> batches = new LinkedHashMap<>();
+        long timeoutAt = context.ticks().after(definition.ackTimeout());
+        Iterator<Message> messages = frame.messages().iterator();
+        for (Frame.Entry entry : frame.entries()) {
+            Message message = messages.next();
+            Member member = membersById.get(entry.first());
+            if (member == null) {
+                link.add(Frame.Op.END, entry.id(), Outcome.UNSENT.ordinal(), 0);
+            } else {
+                Handover handover = new Handover(link, entry, message, member, timeoutAt, this::ended);
+                active.add(handover);
+                batches.computeIfAbsent(member.id, id -> new ArrayList<>()).add(handover);
+            }
+        }
+        batches.values().forEach(batch -> batch.get(0).member.consumer.send(batch));
+    }
+
+    /** On the consumer's loop. */
+    private void ended(Handover handover, Outcome outcome) {
+        endings.add(new Ending(handover, outcome));
+        flushSoon.run();
+    }
+
+    /** Reports the deliveries that have ended. */
+    void flush() {
+        for (Ending next = endings.poll(); next != null; next = endings.poll()) {
+            boolean wasActive = active.remove(next.handover);
+            if (next.outcome == Outcome.DISCONNECTED || (next.outcome == Outcome.UNSENT && wasActive)) {
+                // first, or the message would be sent to it again
+                remove(next.handover.member.consumer);
+            }
+            next.handover.link.add(Frame.Op.END, next.handover.id, next.outcome.ordinal(), 0);
+        }
+        links.values().forEach(Link::flush);
+    }
+
+    private void close(Link link) {
+        links.remove(link.node());
+        uncleared.remove(link);
+        cleared.remove(link);
+        link.close();
+        active.stream().filter(handover -> handover.link == link).forEach(Handover::withdraw);
+        active.removeIf(handover -> handover.link == link);
+    }
+
+    /** The plug-in stops, or the queue is reconfigured. */
+    void close() {
+        flush();
+        List.copyOf(links.values()).forEach(this::close);
+    }
+}

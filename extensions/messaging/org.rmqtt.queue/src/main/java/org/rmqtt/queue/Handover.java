@@ -1,0 +1,82 @@
+package org.rmqtt.queue;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.MessageProperties;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.UserProperty;
+import org.rmqtt.api.queue.QueueConsumer;
+
+/** A delivery on its consumer's node. The methods of the interface run on the consumer's loop, and the others on the queue's. */
+final class Handover implements QueueConsumer.Delivery {
+    /** The user property that counts the deliveries of a message, from 1. */
+    static final String COUNT = "delivery-count";
+
+    private enum State {
+        QUEUED,
+        SENT,
+        WITHDRAWN
+    }
+
+    final Link link;
+    final long id;
+    final Agent.Member member;
+    final long timeoutAt;
+
+    private final Message message;
+    private final int count;
+    private final BiConsumer<Handover, QueueConsumer.Outcome> whenEnded;
+    private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
+
+    Handover(
+            Link link,
+            Frame.Entry entry,
+            Message message,
+            Agent.Member member,
+            long timeoutAt,
+            BiConsumer<Handover, QueueConsumer.Outcome> whenEnded) {
+        this.link = link;
+        this.id = entry.id();
+        this.count = entry.second();
+        this.message = message;
+        this.member = member;
+        this.timeoutAt = timeoutAt;
+        this.whenEnded = whenEnded;
+    }
+
+    @Override
+    public Message message() {
+        MessageProperties had = message.properties();
+        List<UserProperty> users = new ArrayList<>(had.userProperties());
+        // a worker may have published the properties of a message that it received
+        users.removeIf(user -> user.name().equals(COUNT));
+        users.add(new UserProperty(COUNT, Integer.toString(count)));
+        return new Message(
+                message.topic(),
+                message.payload(),
+                member.isShared() ? message.qos() : QoS.AT_LEAST_ONCE,
+                message.retain(),
+                Envelope.with(had, had.expirySeconds(), users),
+                message.origin(),
+                message.createdMillis(),
+                message.number());
+    }
+
+    @Override
+    public boolean begin() {
+        return state.compareAndSet(State.QUEUED, State.SENT);
+    }
+
+    @Override
+    public void end(QueueConsumer.Outcome outcome) {
+        whenEnded.accept(this, outcome);
+    }
+
+    /** Returns false if it has been sent already. */
+    boolean withdraw() {
+        return state.compareAndSet(State.QUEUED, State.WITHDRAWN);
+    }
+}

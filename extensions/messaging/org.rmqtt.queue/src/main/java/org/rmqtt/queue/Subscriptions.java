@@ -1,0 +1,97 @@
+package org.rmqtt.queue;
+
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.rmqtt.api.broker.BrokerRuntime;
+import org.rmqtt.api.broker.RouteView;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.queue.WorkQueues;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Turns subscriptions to {@code $queue/NAME} into memberships of the queue's shared group. Thread-safe. */
+final class Subscriptions {
+    private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
+
+    /** The core refuses it with 0x8F. */
+    private static final String INVALID = "#/";
+
+    private static final String GROUP = "$share/" + WorkQueues.GROUP_PREFIX;
+    private static final int MAX_RENEWED = 10_000;
+    private static final int MAX_LOGGED_CHARS = 200;
+    private static final long LOG_INTERVAL_MILLIS = 10_000;
+
+    private final Host host;
+    private final Function<String, Optional<QueueDefinition>> queues;
+    private final AtomicLong loggedMillis = new AtomicLong();
+
+    Subscriptions(Host host, Function<String, Optional<QueueDefinition>> queues) {
+        this.host = host;
+        this.queues = queues;
+    }
+
+    /** Any filter of a client, as the core is to treat it. */
+    String rewrite(ClientInfo client, String filter) {
+        if (!filter.startsWith(QueueDefinition.PREFIX)) {
+            return filter;
+        }
+        Optional<QueueDefinition> queue =
+                find(Optional.ofNullable(client.grant().attributes().get(Tenant.ATTRIBUTE)), filter);
+        long now = host.clock().getAsLong();
+        if (queue.isEmpty() && Math.abs(now - loggedMillis.get()) >= LOG_INTERVAL_MILLIS) {
+            loggedMillis.set(now);
+            LOG.info(
+                    "Client {} named an unknown queue, or a filter other than its topic_filter: {}",
+                    client.clientId(),
+                    filter.substring(0, Math.min(filter.length(), MAX_LOGGED_CHARS)));
+        }
+        return queue.map(QueueDefinition::rewrittenFilter).orElse(INVALID);
+    }
+
+    private Optional<QueueDefinition> find(Optional<String> tenant, String filter) {
+        String[] parts = filter.substring(QueueDefinition.PREFIX.length()).split("/", 2);
+        return queues.apply(parts[0])
+                .filter(queue -> queue.tenant().map(Tenant::name).equals(tenant))
+                .filter(queue -> parts.length == 1 || parts[1].equals(queue.topicFilter()));
+    }
+
+    /** Subscribes this node's clients again whose subscription is from a time when the plug-in was stopped, or the queue had another filter. */
+    void renew() {
+        BrokerRuntime runtime = host.runtime();
+        long self = runtime.nodeId();
+        runtime.routes(route -> route.nodeId() == self && outdated(route).isPresent(), MAX_RENEWED)
+                .thenAccept(routes -> routes.forEach(route -> outdated(route).ifPresent(queue -> renew(route, queue))));
+    }
+
+    private void renew(RouteView route, QueueDefinition queue) {
+        BrokerRuntime runtime = host.runtime();
+        runtime.subscribe(route.clientId(), QueueDefinition.PREFIX + queue.name(), QoS.AT_LEAST_ONCE)
+                .thenAccept(code -> {
+                    if (!code.isError() || code == ReasonCode.NOT_AUTHORIZED) {
+                        runtime.unsubscribe(route.clientId(), route.text());
+                    }
+                });
+    }
+
+    /** The queue that a subscription is meant for, unless it reads that already. */
+    private Optional<QueueDefinition> outdated(RouteView route) {
+        String text = route.text();
+        if (route.options().qos() == QoS.AT_MOST_ONCE || !text.contains("$queue")) {
+            return Optional.empty();
+        }
+        Optional<Tenant> tenant = Optional.ofNullable(Tenant.of(route.clientId()));
+        if (text.startsWith(GROUP)) {
+            return find(
+                            tenant.map(Tenant::name),
+                            QueueDefinition.PREFIX + text.substring(GROUP.length(), text.indexOf('/', GROUP.length())))
+                    .filter(queue -> !queue.consumerGroup().text().equals(text));
+        }
+        return (tenant.isEmpty() ? Optional.of(text) : tenant.map(owner -> owner.local(text)))
+                .filter(local -> local.startsWith(QueueDefinition.PREFIX))
+                .flatMap(local -> find(tenant.map(Tenant::name), local));
+    }
+}

@@ -1,0 +1,48 @@
+package org.rmqtt.api.queue;
+
+import java.util.Optional;
+import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.mqtt.Message;
+
+/** A feed whose messages are leased and acknowledged one by one. A lease that stays open delays no other message. It never expires. */
+@ProviderType
+public interface WorkQueue extends Feed {
+    /** The most leases that can be open. They also hold at most a quarter of the memory for messages. */
+    int MAX_LEASES = 65_536;
+
+    /**
+     * What a queue stores.
+     *
+     * @param filter a plain topic filter, mounted if it is a tenant's; empty if messages are only appended
+     * @param sharedGroup a group of that filter whose members get no routed messages while the queue exists
+     * @param maxBytes of topics and payloads
+     */
+    record Settings(
+            String name,
+            Optional<String> filter,
+            Optional<String> sharedGroup,
+            int maxMessages,
+            long maxBytes,
+            WhenFull whenFull) {}
+
+    /** A message that stays stored until it is acknowledged. Thread-safe. */
+    @ProviderType
+    interface Lease {
+        /** As it was published. */
+        Message message();
+
+        /** Removes the message from the queue. */
+        void acknowledge();
+
+        /** Whether the lease is void: the message has been deleted, or will be leased again, perhaps on another node. */
+        boolean isWithdrawn();
+    }
+
+    /** Sets how many leases may be open; 0 at first. */
+    void setWindow(int leases);
+
+    /** Whether this node reads the queue, and it rejects publishers. */
+    boolean isFull();
+}

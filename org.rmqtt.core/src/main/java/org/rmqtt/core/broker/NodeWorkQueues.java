@@ -1,0 +1,68 @@
+package org.rmqtt.core.broker;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.queue.Mailbox;
+import org.rmqtt.api.queue.QueueConsumer;
+import org.rmqtt.api.queue.WorkQueue;
+import org.rmqtt.api.queue.WorkQueues;
+import org.rmqtt.core.routing.SharedGroup;
+import org.rmqtt.core.session.GroupConsumer;
+import org.rmqtt.state.InnerIds;
+
+/** The work queues of the running broker. */
+record NodeWorkQueues(Broker broker) implements WorkQueues {
+    @Override
+    public WorkQueue open(WorkQueue.Settings settings, Consumer<List<WorkQueue.Lease>> reader) {
+        return broker.feeds().workQueue(settings, reader);
+    }
+
+    /** The client ids of the stored queues. A queue has several while nodes join or leave. */
+    private CompletionStage<List<String>> sessions() {
+        return broker.feeds().begun().thenApply(begun -> broker.routing().clients().stream()
+                .filter(id -> InnerIds.workQueue(id).isPresent())
+                .sorted()
+                .toList());
+    }
+
+    @Override
+    public CompletionStage<Set<String>> stored() {
+        return sessions().thenApply(ids -> ids.stream()
+                .flatMap(id -> InnerIds.workQueue(id).stream())
+                .collect(Collectors.toCollection(TreeSet::new)));
+    }
+
+    @Override
+    public CompletionStage<Boolean> delete(String name) {
+        return sessions().thenCompose(ids -> ids.stream()
+                .filter(id -> InnerIds.workQueue(id).equals(Optional.of(name)))
+                .map(broker.runtime()::kick)
+                .reduce(
+                        CompletableFuture.completedFuture(false),
+                        (one, other) -> one.thenCombine(other, Boolean::logicalOr)));
+    }
+
+    @Override
+    public List<QueueConsumer> consumers(TopicFilter shared) {
+        SharedGroup group = broker.routing().group(shared);
+        return group == null ? List.of() : GroupConsumer.of(group);
+    }
+
+    @Override
+    public Mailbox mailbox(String name, Consumer<Mailbox.Mail> receiver) {
+        return broker.feeds().mailbox(name, broker.systemContext(), receiver);
+    }
+
+    @Override
+    public SessionLoop loop(String name) {
+        return broker.feeds().someLoop(Integer.toUnsignedLong(name.hashCode()));
+    }
+}

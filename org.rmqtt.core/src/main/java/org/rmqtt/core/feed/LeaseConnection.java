@@ -1,0 +1,113 @@
+package org.rmqtt.core.feed;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.IntSupplier;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.queue.WorkQueue;
+import org.rmqtt.core.delivery.MessageTime;
+import org.rmqtt.core.session.LeaseWindow;
+
+/** The connection to the session of a work queue. Its MQTT window is 0: messages leave the session only as leases. */
+final class LeaseConnection extends FeedConnection {
+    private final IntSupplier window;
+    private final Consumer<List<WorkQueue.Lease>> reader;
+    private final Queue<LeaseWindow.Slot> acknowledged = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean isScheduled = new AtomicBoolean();
+    private List<WorkQueue.Lease> batch = new ArrayList<>();
+    private volatile boolean isFull;
+
+    private final class Lease implements WorkQueue.Lease {
+        private final LeaseWindow.Slot slot;
+        private final Message message;
+
+        Lease(LeaseWindow.Slot slot) {
+            this.slot = slot;
+            this.message = forReader(
+                    MessageTime.toMachine(slot.message(), session().context().env()));
+        }
+
+        @Override
+        public Message message() {
+            return message;
+        }
+
+        @Override
+        public void acknowledge() {
+            acknowledged.add(slot);
+            refresh();
+        }
+
+        @Override
+        public boolean isWithdrawn() {
+            return !slot.isOpen();
+        }
+    }
+
+    LeaseConnection(
+            SessionLoop loop,
+            FeedSettings settings,
+            Set<String> filters,
+            IntSupplier window,
+            Consumer<List<WorkQueue.Lease>> reader,
+            Runnable whenChanged) {
+        super(loop, 0, settings, filters, unused -> {}, whenChanged);
+        this.window = window;
+        this.reader = reader;
+    }
+
+    /** Applies the acknowledgements and the window soon; any thread. */
+    void refresh() {
+        if (isScheduled.compareAndSet(false, true)) {
+            onLoop(() -> {
+                isScheduled.set(false);
+                goOn();
+            });
+        }
+    }
+
+    @Override
+    protected void goOn() {
+        if (!isConnected()) {
+            acknowledged.clear();
+            return;
+        }
+        LeaseWindow leases = session().outbound().feed().leases();
+        for (LeaseWindow.Slot slot = acknowledged.poll(); slot != null; slot = acknowledged.poll()) {
+            leases.acknowledge(slot);
+        }
+        leases.open(isFlowing() ? window.getAsInt() : 0, this::leased);
+        session().outbound().drain();
+        isFull = session().rejectsPublishers();
+    }
+
+    private void leased(LeaseWindow.Slot slot) {
+        if (batch.isEmpty()) {
+            onLoop(this::handOver);
+        }
+        batch.add(new Lease(slot));
+    }
+
+    private void handOver() {
+        List<WorkQueue.Lease> leases = batch;
+        batch = new ArrayList<>();
+        read(() -> reader.accept(leases));
+    }
+
+    /** Any thread. */
+    boolean isFull() {
+        return isFull;
+    }
+
+    @Override
+    public boolean isWritable() {
+        return false;
+    }
+}

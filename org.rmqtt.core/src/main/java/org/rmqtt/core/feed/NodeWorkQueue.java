@@ -1,0 +1,68 @@
+package org.rmqtt.core.feed;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.queue.WorkQueue;
+import org.rmqtt.state.InnerIds;
+
+/** A work queue on one node. */
+final class NodeWorkQueue extends NodeFeed implements WorkQueue {
+    private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
+
+    private final AtomicInteger window;
+
+    private NodeWorkQueue(
+            Feeds feeds,
+            FeedSettings settings,
+            Set<String> filters,
+            AtomicInteger window,
+            Consumer<List<Lease>> reader) {
+        super(
+                feeds,
+                settings,
+                filters,
+                loop -> new LeaseConnection(loop, settings, filters, window::get, reader, feeds::poke));
+        this.window = window;
+    }
+
+    static NodeWorkQueue of(Feeds feeds, Settings queue, Consumer<List<Lease>> reader) {
+        FeedSettings settings = new FeedSettings(
+                InnerIds.WORK_QUEUE + queue.name(),
+                queue.filter().map(Set::of).orElse(Set.of()),
+                Set.of(),
+                1,
+                queue.maxMessages(),
+                queue.maxBytes(),
+                FOREVER,
+                false,
+                queue.whenFull());
+        Set<String> filters = new LinkedHashSet<>(settings.filters());
+        // as a member, the queue stops the routing to the group, also while its plug-in is stopped
+        queue.sharedGroup()
+                .ifPresent(group -> queue.filter().ifPresent(filter -> filters.add("$share/" + group + "/" + filter)));
+        return new NodeWorkQueue(feeds, settings, filters, new AtomicInteger(), oneAtATime(reader));
+    }
+
+    private Stream<LeaseConnection> leasing() {
+        return connections().map(LeaseConnection.class::cast);
+    }
+
+    @Override
+    public void setWindow(int leases) {
+        int bounded = Math.min(leases, MAX_LEASES);
+        if (window.getAndSet(bounded) != bounded) {
+            leasing().forEach(LeaseConnection::refresh);
+        }
+    }
+
+    @Override
+    public boolean isFull() {
+        return leasing().anyMatch(LeaseConnection::isFull);
+    }
+}

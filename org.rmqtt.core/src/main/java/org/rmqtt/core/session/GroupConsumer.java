@@ -1,0 +1,73 @@
+package org.rmqtt.core.session;
+
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.queue.QueueConsumer;
+import org.rmqtt.core.routing.SharedGroup;
+
+/** A connected member of a shared group, as a queue plug-in sees it. Any thread. */
+public record GroupConsumer(
+        Session session, SessionConnection connection, TopicFilter filter, SubscriptionOptions options, int window)
+        implements QueueConsumer {
+
+    /** The members that are connected to this node. */
+    public static List<QueueConsumer> of(SharedGroup group) {
+        return Arrays.stream(group.members()).flatMap(GroupConsumer::of).toList();
+    }
+
+    private static Stream<QueueConsumer> of(SharedGroup.Member member) {
+        if (member.local() == null
+                || !(member.local().client() instanceof Session session)
+                || session.outbound().feed() != null) {
+            return Stream.empty();
+        }
+        SessionConnection connection = session.connection();
+        int window = session.outbound().inflightMessages().capacity();
+        return connection == null || window == 0
+                ? Stream.empty()
+                : Stream.of(new GroupConsumer(session, connection, member.filter(), member.options(), window));
+    }
+
+    private boolean isAttached() {
+        return session.connection() == connection && session.outbound().connection() != null;
+    }
+
+    @Override
+    public void send(List<? extends Delivery> deliveries) {
+        session.loop().execute(() -> {
+            if (isAttached()) {
+                QueueDeliveries line = session.outbound().queueDeliveries();
+                deliveries.forEach(delivery -> line.add(new QueueDeliveries.Entry(delivery, filter, options)));
+                session.outbound().drain();
+            } else {
+                deliveries.forEach(delivery -> delivery.end(Outcome.UNSENT));
+            }
+        });
+    }
+
+    @Override
+    public CompletionStage<Boolean> hasInFlight(Duration sentWithin) {
+        return CompletableFuture.supplyAsync(
+                () -> isAttached()
+                        && session.outbound()
+                                .queueDeliveries()
+                                .hasInFlight(filter, session.context().env().nanoTime() - sentWithin.toNanos()),
+                session.loop());
+    }
+
+    @Override
+    public void disconnect(String reason) {
+        session.loop().execute(() -> {
+            if (isAttached()) {
+                connection.expel(ReasonCode.UNSPECIFIED_ERROR, reason);
+            }
+        });
+    }
+}
