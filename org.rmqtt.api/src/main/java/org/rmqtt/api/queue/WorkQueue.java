@@ -9,7 +9,7 @@ import org.rmqtt.api.mqtt.Message;
 /** A feed whose messages are leased and acknowledged one by one. A lease that stays open delays no other message. It never expires. */
 @ProviderType
 public interface WorkQueue extends Feed {
-    /** The most leases that can be open. They also hold at most a quarter of the memory for messages. */
+    /** The most leases that can be open. They also hold at most a quarter of the memory for messages, and no more than is free. */
     int MAX_LEASES = 65_536;
 
     /**
@@ -18,6 +18,7 @@ public interface WorkQueue extends Feed {
      * @param filter a plain topic filter, mounted if it is a tenant's; empty if messages are only appended
      * @param sharedGroup a group of that filter whose members get no routed messages while the queue exists
      * @param maxBytes of topics and payloads
+     * @param maxLeasedBytes no further message is leased while the open leases have this size
      */
     record Settings(
             String name,
@@ -25,7 +26,7 @@ public interface WorkQueue extends Feed {
             Optional<String> sharedGroup,
             int maxMessages,
             long maxBytes,
-            WhenFull whenFull) {}
+            WhenFull whenFull, long maxLeasedBytes) {}
 
     /** A message that stays stored until it is acknowledged. Thread-safe. */
     @ProviderType

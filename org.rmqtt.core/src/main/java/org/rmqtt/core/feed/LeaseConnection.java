@@ -18,6 +18,7 @@ import org.rmqtt.core.session.LeaseWindow;
 /** The connection to the session of a work queue. Its MQTT window is 0: messages leave the session only as leases. */
 final class LeaseConnection extends FeedConnection {
     private final IntSupplier window;
+    private final long maxBytes;
     private final Consumer<List<WorkQueue.Lease>> reader;
     private final Queue<LeaseWindow.Slot> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
@@ -56,10 +57,12 @@ final class LeaseConnection extends FeedConnection {
             FeedSettings settings,
             Set<String> filters,
             IntSupplier window,
+ long maxBytes,
             Consumer<List<WorkQueue.Lease>> reader,
             Runnable whenChanged) {
         super(loop, 0, settings, filters, unused -> {}, whenChanged);
         this.window = window;
+this.maxBytes = maxBytes;
         this.reader = reader;
     }
 
@@ -83,7 +86,7 @@ final class LeaseConnection extends FeedConnection {
         for (LeaseWindow.Slot slot = acknowledged.poll(); slot != null; slot = acknowledged.poll()) {
             leases.acknowledge(slot);
         }
-        leases.open(isFlowing() ? window.getAsInt() : 0, this::leased);
+        leases.open(isFlowing() ? window.getAsInt() : 0, maxBytes, this::leased);
         session().outbound().drain();
         isFull = session().rejectsPublishers();
     }

@@ -21,13 +21,12 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
             Feeds feeds,
             FeedSettings settings,
             Set<String> filters,
-            AtomicInteger window,
-            Consumer<List<Lease>> reader) {
+            AtomicInteger window, long maxLeasedBytes, Consumer<List<Lease>> reader) {
         super(
                 feeds,
                 settings,
                 filters,
-                loop -> new LeaseConnection(loop, settings, filters, window::get, reader, feeds::poke));
+                loop -> new LeaseConnection(loop, settings, filters, window::get, maxLeasedBytes, reader, feeds::poke));
         this.window = window;
     }
 
@@ -46,7 +45,7 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
         // as a member, the queue stops the routing to the group, also while its plug-in is stopped
         queue.sharedGroup()
                 .ifPresent(group -> queue.filter().ifPresent(filter -> filters.add("$share/" + group + "/" + filter)));
-        return new NodeWorkQueue(feeds, settings, filters, new AtomicInteger(), oneAtATime(reader));
+        return new NodeWorkQueue(feeds, settings, filters, new AtomicInteger(), queue.maxLeasedBytes(), oneAtATime(reader));
     }
 
     private Stream<LeaseConnection> leasing() {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import org.rmqtt.core.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -25,6 +26,7 @@ public final class LeaseWindow {
 
     private Consumer<Slot> reader = slot -> {};
     private int limit;
+    private long maxBytes;
     private long bytes;
     private long weight;
 
@@ -55,7 +57,8 @@ public final class LeaseWindow {
     }
 
     /** Sets how many messages may be leased, and who gets them; the reader must not call back. */
-    public void open(int newLimit, Consumer<Slot> newReader) {
+    public void open(int newLimit, long newMaxBytes, Consumer<Slot> newReader) {
+        maxBytes = newMaxBytes;
         limit = newLimit;
         reader = newReader;
     }
@@ -77,11 +80,11 @@ public final class LeaseWindow {
     /** Leases the first queued message; false if there is none, or no room. */
     boolean leaseNext() {
         Queued next = outbound.queue().peek();
-        long maxWeight =
-                outbound.session().context().delivery().memory().budget().limit() / MEMORY_PARTS;
+        MemoryBudget budget = outbound.session().context().delivery().memory().budget();
         if (next == null
                 || slots.size() >= limit
-                || weight >= maxWeight
+                || bytes >= maxBytes
+|| (weight > 0 && weight >= Math.min(budget.limit() / MEMORY_PARTS, budget.free()))
                 || (next.stored() != null && !next.stored().maySend(outbound::drain))) {
             return false;
         }
@@ -130,7 +133,7 @@ public final class LeaseWindow {
 
     /** The reader has gone. */
     void close() {
-        open(0, slot -> {});
+        open(0, 0, slot -> {});
         withdraw();
     }
 

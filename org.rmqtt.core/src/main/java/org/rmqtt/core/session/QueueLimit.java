@@ -92,10 +92,7 @@ final class QueueLimit {
         SessionServices services = session.context().services();
         if (isFull && !isLogged) {
             isLogged = true;
-            LOG.warn(
-                    "The queue of client {} is full with {} messages: publishers of its topics are rejected until it drains",
-                    session.clientId(),
-                    outbound.queued());
+            LOG.warn("The queue of client {} is full: publishers of its topics are rejected until it drains", session.clientId());
         }
         long number = session.nextCommandNumber();
         Command command = isFull

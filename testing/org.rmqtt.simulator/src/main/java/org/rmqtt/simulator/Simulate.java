@@ -51,6 +51,9 @@ public final class Simulate implements Callable<Integer> {
             description = "Omits the faults at these zero-based indexes from each schedule.")
     private Set<Integer> skipped = new TreeSet<>();
 
+    @Option(names = "--queues", description = "Runs the workload of work queues instead of that of sessions.")
+    private boolean runsQueues;
+
     @Option(names = "--stop-after", paramLabel = "N", description = "Stops after N failed runs.")
     private int maxFailures = Integer.MAX_VALUE;
 
@@ -96,8 +99,7 @@ public final class Simulate implements Callable<Integer> {
         int failed = 0;
         int done = 0;
         for (; done < runs && failed < maxFailures; done++) {
-            Simulation simulation = new Simulation(seed + done, kinds, skipped);
-            Simulation.Result result = (isVerbose ? simulation.narrateTo(out::println) : simulation).run();
+            Simulation.Result result = simulate(seed + done, kinds, skipped, isVerbose);
             hash = Dice.mix(hash) ^ result.traceHash();
             deliveries += result.deliveries();
             result.reached().forEach(line -> reached.merge(line, 1, Integer::sum));
@@ -117,20 +119,30 @@ public final class Simulate implements Callable<Integer> {
         return failed == 0 ? 0 : 1;
     }
 
+    private Simulation.Result simulate(long oneSeed, Set<FaultKind> kinds, Set<Integer> omitted, boolean narrates) {
+        if (runsQueues) {
+            QueueSimulation simulation = new QueueSimulation(oneSeed, kinds, omitted);
+            return (narrates ? simulation.narrateTo(out::println) : simulation).run();
+        }
+        Simulation simulation = new Simulation(oneSeed, kinds, omitted);
+        return (narrates ? simulation.narrateTo(out::println) : simulation).run();
+    }
+
     private void report(long failedSeed, Set<FaultKind> kinds, Simulation.Result result, boolean shrinks) {
         Set<Integer> needless = new TreeSet<>(skipped);
         for (int i = 0; shrinks && i < result.faults(); i++) {
             if (needless.add(i)
-                    && !new Simulation(failedSeed, kinds, needless).run().kind().equals(result.kind())) {
+                    && !simulate(failedSeed, kinds, needless, false).kind().equals(result.kind())) {
                 needless.remove(i);
             }
         }
         out.println("Seed " + failedSeed + " failed: " + result.failure().getMessage());
-        out.println("  replay with %d of %d faults: run/simulate --seed %d%s%s%s --verbose"
+        out.println("  replay with %d of %d faults: run/simulate --seed %d%s%s%s%s --verbose"
                 .formatted(
                         result.faults() - needless.size(),
                         result.faults(),
                         failedSeed,
+runsQueues ? " --queues" : "",
                         option("--with", with),
                         option("--without", without),
                         option("--skip", needless)));

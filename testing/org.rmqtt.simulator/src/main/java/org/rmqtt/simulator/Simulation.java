@@ -22,7 +22,6 @@ import org.rmqtt.state.Command;
  * cluster must finish everything within {@value #RECOVERY_MILLIS} simulated milliseconds.
  */
 public final class Simulation {
-    private static final int WORKLOAD_MILLIS = 20_000;
     private static final long RECOVERY_MILLIS = 90_000;
     private static final long POLL_MILLIS = 500;
 
@@ -34,16 +33,13 @@ public final class Simulation {
     /** Late duplicates get this long to arrive. */
     private static final long GRACE_MILLIS = 3000;
 
-    private static final List<ReplicaPolicy> POLICIES =
-            List.of(ReplicaPolicy.DEFAULT, ReplicaPolicy.DEFAULT, new ReplicaPolicy(3, 2), new ReplicaPolicy(2, 1));
-
     private final Dice dice;
     private final SimCluster cluster;
     private final Scheduler scheduler;
     private final Workload workload;
     private final Timeline timeline;
     private final FaultBudget budget;
-    private final List<Fault> faults = new ArrayList<>();
+    private final List<Fault> faults;
     private final Set<Integer> skipped;
     private final boolean stallsAtCommits;
 
@@ -71,41 +67,15 @@ public final class Simulation {
     public Simulation(long seed, Set<FaultKind> kinds, Set<Integer> skipped) {
         this.dice = new Dice(seed);
         this.skipped = skipped;
-        int nodes = dice.pick(List.of(1, 3, 3, 3, 3, 3, 3, 4, 5, 5));
-        SimCluster.Settings settings = new SimCluster.Settings(
-                nodes,
-                Duration.ofMillis(dice.pick(List.of(2000, 5000))),
-                dice.pick(List.of(256 << 10, 256 << 10, 512 << 10, 1 << 20, 64 << 20)),
-                dice.oneIn(3) ? 32 << 20 : 256 << 20,
-                dice.pick(POLICIES).forMembers(nodes),
-                Limits.draw(dice));
-        this.cluster = new SimCluster(dice.next(), settings);
+        this.cluster = Draws.cluster(dice);
         this.scheduler = cluster.scheduler();
-        scheduler.setJitterMicros(dice.pick(List.of(20, 100, 1000)));
         this.timeline = new Timeline(cluster);
         this.workload = new Workload(cluster, dice.split());
-        List<FaultKind> swarm = new ArrayList<>(EnumSet.copyOf(kinds));
-        FaultKind always = dice.pick(swarm);
-        swarm.removeIf(kind -> kind != always && dice.oneIn(2));
-        if (nodes == 1) {
-            Set<FaultKind> beyond = FaultBudget.beyondOneNode(swarm);
-            swarm.replaceAll(kind -> beyond.contains(kind) ? FaultKind.PAUSE : kind);
-        }
+        List<FaultKind> swarm = Draws.swarm(dice, kinds, cluster.nodes().size());
         this.budget = new FaultBudget(cluster, timeline);
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         new Durability(cluster, workload.clients(), timeline).watch();
-        long start = 0;
-        int target = 0;
-        for (int i = dice.between(2, 8); i > 0; i--) {
-            // a fault often hits while the cluster is still reacting to the one before
-            start = dice.oneIn(3) ? (start + dice.below(3000)) % WORKLOAD_MILLIS : dice.below(WORKLOAD_MILLIS);
-            long duration = dice.between(1, dice.pick(List.of(100, 2000, 8000, 15_000)));
-            target = dice.oneIn(2) ? target : dice.below(settings.nodes());
-            faults.add(new Fault(dice.pick(swarm), start + POLL_MILLIS, duration, target, dice.next()));
-        }
-        if (swarm.contains(FaultKind.SLOW_DISK) && dice.oneIn(2)) {
-            faults.add(new Fault(FaultKind.SLOW_DISK, POLL_MILLIS, WORKLOAD_MILLIS, target, dice.next()));
-        }
+        this.faults = Draws.faults(dice, swarm, cluster.nodes().size());
     }
 
     /** Sends a line for everything that happens to a reader. */
@@ -180,7 +150,7 @@ public final class Simulation {
         workload.clients()
                 .forEach(client ->
                         client.onRepeatAcknowledged(() -> List.copyOf(inAmbush).forEach(this::begin)));
-        long end = WORKLOAD_MILLIS;
+        long end = Draws.WORKLOAD_MILLIS;
         for (int i = 0; i < faults.size(); i++) {
             if (!skipped.contains(i)) {
                 schedule(faults.get(i));

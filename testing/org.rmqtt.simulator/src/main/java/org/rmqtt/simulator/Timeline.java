@@ -136,6 +136,11 @@ final class Timeline {
         return intersects(link(one, other), from, to);
     }
 
+    /** Whether any link of a node was broken in an interval. */
+    boolean hadBrokenLink(long node, long from, long to) {
+        return cluster.nodes().stream().anyMatch(other -> wasBroken(node, other.id(), from, to));
+    }
+
     /** Whether all nodes and links were healthy in an interval, and had caught up before it. */
     boolean isSteady(long from, long to) {
         return !intersects(unsteady, from - SETTLE_MILLIS, to);

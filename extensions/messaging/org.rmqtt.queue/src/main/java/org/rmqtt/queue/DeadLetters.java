@@ -19,6 +19,7 @@ final class DeadLetters {
     static final String SUFFIX = "/dead-letters";
 
     private static final int LISTED = 1000;
+    private static final long LISTED_BYTES = 8L << 20;
 
     private final Feed queue;
     private final Appender appender;
@@ -50,7 +51,7 @@ final class DeadLetters {
                                 Optional.empty(),
                                 Integer.MAX_VALUE,
                                 definition.maxBytes(),
-                                WhenFull.DROP_OLDEST),
+                                WhenFull.DROP_OLDEST, LISTED_BYTES),
                         leases -> loop.execute(() -> leases.forEach(this::leased)));
         this.drops = new DropMeter(store, counters, QueueCounters.Name.DEAD_LETTERS_DROPPED);
     }

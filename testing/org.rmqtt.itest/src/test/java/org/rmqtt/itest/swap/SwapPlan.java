@@ -56,6 +56,11 @@ record SwapPlan(String bundle, String toml, String change) {
         add(plans, "rmqtt-http-api", "", "max_row_limit = %d");
         add(plans, "rmqtt-message-storage", "", "storage.ram.cache_max_count = %d");
         add(plans, "rmqtt-opentelemetry", "endpoint = '" + http + "'\ninterval = '1s'", "timeout = '%dms'");
+        add(
+                plans,
+                "rmqtt-queue",
+                "[[queues]]\nname = 'soak'\nwhen_full = 'drop_oldest'\nmax_messages = 20000\ntopic_filter = '" + NumberedTraffic.TOPIC + "'",
+                "max_deliveries = %d");
         add(plans, "rmqtt-session-storage", "", "storage.disk.max_size = '%dMB'");
         add(plans, "rmqtt-session-storage-redis", "", "");
         add(plans, "rmqtt-sparkplug", "", "replace_death_timestamp = %3$b");

@@ -67,6 +67,7 @@ public final class SimClient {
     private boolean isDeaf;
     private Runnable onRepeatAcknowledged = () -> {};
     private Consumer<Publication> onAcknowledged = message -> {};
+    private Consumer<Publish> onQos1 = publish -> write(new PubAck(publish.packetId()));
 
     /** Null while there is none. */
     private SimConnection connection;
@@ -268,6 +269,20 @@ public final class SimClient {
     /** Sets who is told of each PUBACK and first PUBREC. */
     public void onAcknowledged(Consumer<Publication> listener) {
         onAcknowledged = listener;
+    }
+
+    /** Passes QoS 1 messages to a listener, which has to {@link #acknowledge} them. */
+    public void acknowledgeManually(Consumer<Publish> listener) {
+        onQos1 = listener;
+    }
+
+    /** Sends a PUBACK; false if the connection of the message has ended. */
+    public boolean acknowledge(Visit of, int packetId, ReasonCode reason) {
+        boolean isCurrent = connection != null && visit() == of;
+        if (isCurrent) {
+            write(new PubAck(packetId, reason, PropertySet.NONE));
+        }
+        return isCurrent;
     }
 
     /** The text of the will of a connection. */
@@ -626,8 +641,10 @@ public final class SimClient {
                     publish.payload().length,
                     now()));
         }
-        if (publish.qos() != QoS.AT_MOST_ONCE) {
-            write(publish.qos() == QoS.EXACTLY_ONCE ? new PubRec(packetId) : new PubAck(packetId));
+        if (publish.qos() == QoS.EXACTLY_ONCE) {
+            write(new PubRec(packetId));
+        } else if (publish.qos() == QoS.AT_LEAST_ONCE) {
+            onQos1.accept(publish);
         }
     }
 

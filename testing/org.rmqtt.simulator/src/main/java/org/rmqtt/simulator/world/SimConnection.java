@@ -180,7 +180,7 @@ final class SimConnection implements Connection {
             boolean dup,
             int packetId,
             int[] subscriptionIds) {
-        send(new Publish(message.topic(), message.payload(), qos, retain, dup, packetId, MessageProperties.NONE));
+        send(new Publish(message.topic(), message.payload(), qos, retain, dup, packetId, message.properties()));
         return true;
     }
 

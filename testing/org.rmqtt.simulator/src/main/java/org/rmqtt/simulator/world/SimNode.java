@@ -26,6 +26,7 @@ public final class SimNode {
     private final Dice dice;
     private int starts;
     private Runnable beforeEnd = () -> {};
+    private Runnable onBoot = () -> {};
 
     /** When the node last had its storage plug-in stopped, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
@@ -57,6 +58,7 @@ public final class SimNode {
             broker = new Broker(process, id, process, new TopicTrees());
             broker.memory().setLimit(cluster.settings().memoryBytes());
             attachJournal();
+            onBoot.run();
             if (isStandalone) {
                 listen();
                 return;
@@ -211,6 +213,18 @@ public final class SimNode {
     /** Sets what runs just before a process ends. */
     public void beforeProcessEnds(Runnable action) {
         beforeEnd = action;
+    }
+
+    /** Sets what runs in each process after the journal is recovered, where plug-ins start. */
+    public void onBoot(Runnable action) {
+        onBoot = action;
+    }
+
+    /** Runs an action on the framework's thread, if a process is running. */
+    public void onFramework(Runnable action) {
+        if (life != null) {
+            life.framework.execute(action);
+        }
     }
 
     /** Starts a process unless one is running. */

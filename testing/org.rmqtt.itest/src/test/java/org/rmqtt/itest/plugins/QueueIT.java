@@ -1,0 +1,187 @@
+package org.rmqtt.itest.plugins;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
+
+/** What of rmqtt-queue needs the framework: its file, the filters of clients, rules, tenants and the plug-in's lifecycle. The simulator has the rest. */
+class QueueIT {
+    private static final String PLUGIN = "rmqtt-queue";
+    private static final int NOT_AUTHORIZED = 0x87;
+    private static final int FILTER_INVALID = 0x8F;
+    private static final int PUBACK = 4;
+
+    private static final String QUEUES =
+            """
+            [[queues]]
+            name = "orders"
+            topic_filter = "shop/+/order"
+
+            [[queues]]
+            name = "secrets"
+            topic_filter = "secret/#"
+
+            [[queues]]
+            name = "plant"
+            tenant = "plant"
+            topic_filter = "jobs/#"
+
+            [[queues]]
+            name = "lifecycle"
+            topic_filter = "life/#"
+
+            [[queues]]
+            name = "moved"
+            topic_filter = "before"
+            """;
+
+    @TempDir
+    static Path directory;
+
+    private static BrokerProcess broker;
+
+    private static BrokerProcess start(String queues) throws IOException {
+        return BrokerProcess.in(directory)
+                .plugin(PLUGIN, queues)
+                .plugin("rmqtt-http-api", "")
+                .plugin("rmqtt-session-storage", "")
+                .plugin("rmqtt-tenants", "username_separator = '@'\nallow_without_tenant = true")
+                .plugin("rmqtt-acl", """
+                        rules = [
+                            ['allow', { user = 'w@plant', password = 'x' }, 'connect'],
+                            ['allow', { user = 'w@other', password = 'x' }, 'connect'],
+                            ['deny', 'all', 'subscribe', ['secret/#']],
+                            ['allow', 'all'],
+                        ]
+                        """)
+                .start();
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        broker = start(QUEUES);
+    }
+
+    @AfterAll
+    static void stop() {
+        broker.close();
+    }
+
+    private static Peer connect(int level, String id) throws IOException {
+        return Peer.of(level, id).connect(broker.port());
+    }
+
+    private static void publish(String topic, String text) throws IOException {
+        try (Peer publisher = connect(5, "publisher")) {
+            assertThat(publisher.publish(topic, 1, text)).isLessThan(0x80);
+        }
+    }
+
+    private static void call(String action) throws IOException, InterruptedException {
+        assertThat(new Api(broker).call("PUT", "/plugins/1/" + PLUGIN + "/" + action, null).status()).isEqualTo(200);
+    }
+
+    @Test
+    void aMessageWaitsForAConsumerAndReturnsUntilItIsAcknowledged() throws IOException {
+        publish("shop/7/order", "tea");
+
+        try (Peer first = connect(4, "first")) {
+            assertThat(first.subscribe("$queue/orders/shop/+/order", 2)).isOne();
+            assertThat(first.receive().topic()).isEqualTo("shop/7/order");
+        }
+        try (Peer second = connect(5, "second")) {
+            assertThat(second.subscribe("$queue/orders", 1)).isOne();
+            Peer.Delivery again = second.receive();
+            assertThat(again.props().toString()).contains("delivery-count", "2");
+            second.ack(PUBACK, again.id(), 0x80);
+            assertThat(second.take().props().toString()).contains("delivery-count", "3");
+            assertThat(second.unsubscribe("$queue/orders")).containsExactly(0);
+        }
+    }
+
+    @Test
+    void wrongSubscriptionsAreRefused() throws IOException {
+        try (Peer client = connect(5, "wrong")) {
+            assertThat(client.subscribe(Props.none(), 1, "$queue/none", "$queue/orders/#", "$queue/", "$queue/plant"))
+                    .containsOnly(FILTER_INVALID);
+            assertThat(client.subscribe("$queue/orders", 0)).isEqualTo(0x83);
+            assertThat(client.subscribe(Props.none(), 1, "$queue/secrets", "$share/$queue:secrets/secret/#")).containsOnly(NOT_AUTHORIZED);
+        }
+    }
+
+    @Test
+    void aTenantHasOnlyItsOwnQueuesAndTopics() throws IOException {
+        try (Peer worker = Peer.of(5, "worker").credentials("w@plant", "x").connect(broker.port());
+                Peer other = Peer.of(5, "worker").credentials("w@other", "x").connect(broker.port())) {
+            assertThat(other.subscribe(Props.none(), 1, "$queue/plant", "$queue/orders")).containsOnly(FILTER_INVALID);
+            other.subscribe("$share/$queue:plant/jobs/#", 1);
+            other.publish("jobs/1", 1, "another tenant's");
+            publish("jobs/1", "no tenant's");
+            worker.publish("jobs/1", 1, "own");
+
+            worker.subscribe("$queue/plant", 1);
+            Peer.Delivery job = worker.take();
+
+            assertThat(job.topic() + " " + job.text()).isEqualTo("jobs/1 own");
+            other.expectNothing();
+        }
+    }
+
+    @Test
+    void aConsumerFollowsItsQueueToAnotherFilter() throws IOException {
+        try (Peer worker = connect(5, "follower")) {
+            worker.subscribe("$queue/moved", 1);
+            broker.secure(PLUGIN, QUEUES.replace("\"before\"", "\"after\""));
+            new Api(broker).await("/subscriptions", all -> all.text().contains("\"after\"") && !all.text().contains("before"));
+
+            publish("after", "moved");
+
+            assertThat(worker.take().text()).isEqualTo("moved");
+        }
+    }
+
+    @Test
+    void noMessageIsMissedWhileThePluginIsStoppedOrItsFileIsInvalid() throws Exception {
+        try (Peer early = connect(5, "early");
+                Peer late = connect(5, "late")) {
+            early.subscribe("$queue/lifecycle", 1);
+            call("unload");
+            publish("life/1", "stopped");
+            early.expectNothing();
+            call("load");
+            assertThat(early.take().text()).isEqualTo("stopped");
+            early.disconnect();
+
+            call("unload");
+            late.subscribe("$queue/lifecycle", 1);
+            publish("life/2", "subscribed while stopped");
+            call("load");
+            assertThat(late.take().text()).isEqualTo("subscribed while stopped");
+            new Api(broker).await("/clients", all -> !all.text().contains("early"));
+        }
+        int from = broker.mark();
+        broker.plugin(PLUGIN, QUEUES.replace("topic_filter = \"life/#\"", "topic_filter = \"life/#/\""));
+        assertThat(broker.awaitLine(from, line -> line.contains("life/#/"))).contains("rmqtt-queue.toml");
+        publish("life/3", "invalid");
+        assertThat(broker.terminate()).isIn(0, 143);
+
+        broker = start(QUEUES.replace("lifecycle", "lifecylce"));
+        publish("life/4", "misspelt");
+        broker.secure(PLUGIN, QUEUES);
+
+        try (Peer worker = connect(5, "last")) {
+            worker.subscribe("$queue/lifecycle", 1);
+            assertThat(worker.take().text()).isEqualTo("invalid");
+            assertThat(worker.take().text()).isEqualTo("misspelt");
+        }
+    }
+}
