@@ -26,7 +26,8 @@ public interface WorkQueue extends Feed {
             Optional<String> sharedGroup,
             int maxMessages,
             long maxBytes,
-            WhenFull whenFull, long maxLeasedBytes) {}
+            WhenFull whenFull,
+            long maxLeasedBytes) {}
 
     /** A message that stays stored until it is acknowledged. Thread-safe. */
     @ProviderType
@@ -44,6 +45,6 @@ public interface WorkQueue extends Feed {
     /** Sets how many leases may be open; 0 at first. */
     void setWindow(int leases);
 
-    /** Whether this node reads the queue, and it rejects publishers. */
+    /** Whether the queue rejects publishers, on whatever node it is. Appended messages are accepted all the same. */
     boolean isFull();
 }

@@ -25,7 +25,6 @@ import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
-import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.RewrittenFilters;
 import org.rmqtt.core.session.Session;
@@ -253,11 +252,12 @@ final class SubscribeFlow {
 
             TopicFilter mounted = mount(filter);
             QoS granted = options.qos().min(policy.limits().maxQos());
-            granted = readsQueue(mounted) ? granted.min(QoS.AT_LEAST_ONCE) : granted;
+            boolean readsQueue = context.delivery().routing().readsQueue(mounted);
+            granted = readsQueue ? granted.min(QoS.AT_LEAST_ONCE) : granted;
             pending.wanted.add(new Command.Filter(mounted, options.withQos(granted)));
             pending.places.add(place);
             String asked = pending.packet.entries().get(place).filter();
-            if (isRestored(asked, filter.text())) {
+            if ((!readsQueue || asked.startsWith("$share/")) && isRestored(asked, filter.text())) {
                 session.rewritten().add(mounted.text(), mount(asked));
             } else {
                 session.forgetRewrite(mounted.text());
@@ -267,13 +267,6 @@ final class SubscribeFlow {
             client.denied(request(filter, options), permission);
             pending.codes[place] = ReasonCode.NOT_AUTHORIZED;
         }
-    }
-
-    private boolean readsQueue(TopicFilter filter) {
-        SharedGroup group = filter.isShared() ? context.delivery().routing().group(filter) : null;
-        return group == null
-                ? filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX)
-                : group.readsQueue();
     }
 
     private void submit(Pending pending) {

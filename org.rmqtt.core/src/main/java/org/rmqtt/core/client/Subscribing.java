@@ -135,7 +135,8 @@ public final class Subscribing {
      * @param index the index of the command
      */
     static void replay(Session session, Command.Filter filter, CommandReply.Grant grant, long index) {
-        if (grant == CommandReply.Grant.LIMIT_REACHED) {
+        if (grant == CommandReply.Grant.LIMIT_REACHED
+                || session.context().delivery().routing().readsQueue(filter.filter())) {
             return;
         }
         int handling = filter.options().retainHandling();

@@ -122,6 +122,10 @@ public final class Feeds {
         return self;
     }
 
+    boolean isFull(String clientId) {
+        return cluster.hub().routing().full().contains(clientId);
+    }
+
     /** Completes when the node has what was stored. */
     public CompletionStage<Void> begun() {
         return begun;

@@ -23,7 +23,6 @@ final class LeaseConnection extends FeedConnection {
     private final Queue<LeaseWindow.Slot> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<WorkQueue.Lease> batch = new ArrayList<>();
-    private volatile boolean isFull;
 
     private final class Lease implements WorkQueue.Lease {
         private final LeaseWindow.Slot slot;
@@ -57,12 +56,12 @@ final class LeaseConnection extends FeedConnection {
             FeedSettings settings,
             Set<String> filters,
             IntSupplier window,
- long maxBytes,
+            long maxBytes,
             Consumer<List<WorkQueue.Lease>> reader,
             Runnable whenChanged) {
         super(loop, 0, settings, filters, unused -> {}, whenChanged);
         this.window = window;
-this.maxBytes = maxBytes;
+        this.maxBytes = maxBytes;
         this.reader = reader;
     }
 
@@ -88,7 +87,6 @@ this.maxBytes = maxBytes;
         }
         leases.open(isFlowing() ? window.getAsInt() : 0, maxBytes, this::leased);
         session().outbound().drain();
-        isFull = session().rejectsPublishers();
     }
 
     private void leased(LeaseWindow.Slot slot) {
@@ -102,11 +100,6 @@ this.maxBytes = maxBytes;
         List<WorkQueue.Lease> leases = batch;
         batch = new ArrayList<>();
         read(() -> reader.accept(leases));
-    }
-
-    /** Any thread. */
-    boolean isFull() {
-        return isFull;
     }
 
     @Override

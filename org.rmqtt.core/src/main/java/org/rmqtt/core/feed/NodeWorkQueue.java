@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.queue.WorkQueue;
 import org.rmqtt.state.InnerIds;
@@ -15,18 +14,22 @@ import org.rmqtt.state.InnerIds;
 final class NodeWorkQueue extends NodeFeed implements WorkQueue {
     private static final Duration FOREVER = Duration.ofMillis(Long.MAX_VALUE);
 
+    private final Feeds feeds;
     private final AtomicInteger window;
 
     private NodeWorkQueue(
             Feeds feeds,
             FeedSettings settings,
             Set<String> filters,
-            AtomicInteger window, long maxLeasedBytes, Consumer<List<Lease>> reader) {
+            AtomicInteger window,
+            long maxLeasedBytes,
+            Consumer<List<Lease>> reader) {
         super(
                 feeds,
                 settings,
                 filters,
                 loop -> new LeaseConnection(loop, settings, filters, window::get, maxLeasedBytes, reader, feeds::poke));
+        this.feeds = feeds;
         this.window = window;
     }
 
@@ -45,23 +48,20 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
         // as a member, the queue stops the routing to the group, also while its plug-in is stopped
         queue.sharedGroup()
                 .ifPresent(group -> queue.filter().ifPresent(filter -> filters.add("$share/" + group + "/" + filter)));
-        return new NodeWorkQueue(feeds, settings, filters, new AtomicInteger(), queue.maxLeasedBytes(), oneAtATime(reader));
-    }
-
-    private Stream<LeaseConnection> leasing() {
-        return connections().map(LeaseConnection.class::cast);
+        return new NodeWorkQueue(
+                feeds, settings, filters, new AtomicInteger(), queue.maxLeasedBytes(), oneAtATime(reader));
     }
 
     @Override
     public void setWindow(int leases) {
         int bounded = Math.min(leases, MAX_LEASES);
         if (window.getAndSet(bounded) != bounded) {
-            leasing().forEach(LeaseConnection::refresh);
+            connections().map(LeaseConnection.class::cast).forEach(LeaseConnection::refresh);
         }
     }
 
     @Override
     public boolean isFull() {
-        return leasing().anyMatch(LeaseConnection::isFull);
+        return seats().map(Seat::clientId).anyMatch(feeds::isFull);
     }
 }

@@ -25,6 +25,7 @@ import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
 import org.rmqtt.core.routing.Routing;
+import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;
@@ -466,6 +467,11 @@ public final class PeerHub implements PeerListener, StateObserver {
     /** The loop with a number. */
     public SessionLoop loop(int index) {
         return lanes[index].loop();
+    }
+
+    /** The routing table in use. */
+    public RoutingTable routing() {
+        return routing.current();
     }
 
     /** Up to where this node has applied the log. */

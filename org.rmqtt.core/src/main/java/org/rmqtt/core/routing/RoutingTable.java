@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.memory.StateWeight;
@@ -152,6 +153,14 @@ public final class RoutingTable implements StateObserver {
     public SharedGroup group(TopicFilter filter) {
         FilterRoutes routes = tree.get(filter.filter());
         return routes == null ? null : routes.group(filter.filter(), filter.group());
+    }
+
+    /** Whether the subscribers of a filter get their messages from a work queue; any thread. */
+    public boolean readsQueue(TopicFilter filter) {
+        SharedGroup group = filter.isShared() ? group(filter) : null;
+        return group == null
+                ? filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX)
+                : group.readsQueue();
     }
 
     /** The sessions that reject publishers; any thread. */

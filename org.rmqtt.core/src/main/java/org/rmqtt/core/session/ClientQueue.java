@@ -107,6 +107,11 @@ final class ClientQueue implements Iterable<Queued> {
         return near.size() + (far == null ? 0 : far.unread() + far.late.size());
     }
 
+    /** How many have QoS 1 or 2. */
+    int acknowledgedSize() {
+        return size() - near.qos0Count() - (far == null ? 0 : far.late.qos0Count());
+    }
+
     /** Of topics and payloads. */
     long bytes() {
         return near.bytes() + (far == null ? 0 : far.bytes + far.late.bytes());

@@ -1,6 +1,5 @@
 package org.rmqtt.core.session;
 
-import org.rmqtt.core.memory.MemoryBudget;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.LoopMemory;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -84,7 +84,7 @@ public final class LeaseWindow {
         if (next == null
                 || slots.size() >= limit
                 || bytes >= maxBytes
-|| (weight > 0 && weight >= Math.min(budget.limit() / MEMORY_PARTS, budget.free()))
+                || (weight > 0 && weight >= Math.min(budget.limit() / MEMORY_PARTS, budget.free()))
                 || (next.stored() != null && !next.stored().maySend(outbound::drain))) {
             return false;
         }

@@ -358,7 +358,7 @@ public final class Outbound {
         } else if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
-        } else if (quota != null && !quota.admits(entry)) {
+        } else if (quota != null && (entry.qos() == QoS.AT_MOST_ONCE || !rejectsWhenFull()) && !quota.admits(entry)) {
             drop(entry, DropReason.QUEUE_FULL);
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
@@ -374,6 +374,11 @@ public final class Outbound {
         if (quota != null) {
             quota.update();
         }
+    }
+
+    /** See {@link QueueQuota#usage}. */
+    double quotaUsage() {
+        return quota == null ? 0 : quota.usage();
     }
 
     /** The session no longer counts for its tenant; any thread. */

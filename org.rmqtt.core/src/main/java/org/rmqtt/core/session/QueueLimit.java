@@ -68,7 +68,13 @@ final class QueueLimit {
     /** The queue in relation to its nearest limit. */
     private double usage() {
         FeedQueue feed = outbound.feed();
-        double usage = feed == null ? (double) outbound.queued() / outbound.maxQueued() : feed.usage();
+        if (outbound.queue().acknowledgedSize() == 0 && feed == null) {
+            // messages of QoS 0 block no publisher
+            return 0;
+        }
+        double usage = feed == null
+                ? Math.max((double) outbound.queue().acknowledgedSize() / outbound.maxQueued(), outbound.quotaUsage())
+                : feed.usage();
         return session().inbox().mayEvict() || outbound.queued() == 0
                 ? usage
                 : Math.max(usage, outbound.memory().usage());
@@ -92,7 +98,9 @@ final class QueueLimit {
         SessionServices services = session.context().services();
         if (isFull && !isLogged) {
             isLogged = true;
-            LOG.warn("The queue of client {} is full: publishers of its topics are rejected until it drains", session.clientId());
+            LOG.warn(
+                    "The queue of client {} is full: publishers of its topics are rejected until it drains",
+                    session.clientId());
         }
         long number = session.nextCommandNumber();
         Command command = isFull

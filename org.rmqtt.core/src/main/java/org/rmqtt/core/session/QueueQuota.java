@@ -26,15 +26,26 @@ final class QueueQuota {
         return session.context().services();
     }
 
+    /** The quota that applies to this session now; 0 for none. */
+    private long limit(TenantUsage usage) {
+        Outbound outbound = session.outbound();
+        return outbound.connection() != null && outbound.queue().bytes() < CONNECTED_BYTES
+                ? 0
+                : services().hooks().quotaOf(tenant).orElseGet(usage::quota).maxQueuedBytes();
+    }
+
+    /** What the tenant has queued, in relation to that quota. */
+    double usage() {
+        TenantUsage usage = services().registry().usage(tenant);
+        long max = limit(usage);
+        return max == 0 ? 0 : (double) usage.queuedBytes() / max;
+    }
+
     /** Whether the queue may take a message; reports it if not. */
     boolean admits(Queued entry) {
         update();
-        Outbound outbound = session.outbound();
-        if (outbound.connection() != null && outbound.queue().bytes() < CONNECTED_BYTES) {
-            return true;
-        }
         TenantUsage usage = services().registry().usage(tenant);
-        long max = services().hooks().quotaOf(tenant).orElseGet(usage::quota).maxQueuedBytes();
+        long max = limit(usage);
         if (max == 0 || usage.queuedBytes() + FeedQueue.bytesOf(entry.message()) <= max) {
             return true;
         }

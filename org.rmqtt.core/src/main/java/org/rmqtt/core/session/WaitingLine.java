@@ -56,6 +56,10 @@ final class WaitingLine implements Iterable<Queued> {
         return size;
     }
 
+    int qos0Count() {
+        return qos0Count;
+    }
+
     /** The oldest message, which stays; null if there is none. */
     Queued peek() {
         return size == 0 ? null : entries[head];

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -19,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import javax.tools.ToolProvider;
@@ -29,10 +31,12 @@ import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.queue.WorkQueue;
 
 /** Feeds and publishers on a single node, as a plug-in sees them. */
 class FeedTest {
@@ -149,6 +153,30 @@ class FeedTest {
                     .forEach(message -> again.add(Integer.parseInt(new String(message.payload(), UTF_8))));
         }
         assertThat(again).containsExactly(0, 2, 3, 4);
+    }
+
+    @Test
+    void anOpenLeaseDelaysNoneOfMoreMessagesThanThereArePacketIdentifiers() {
+        int count = 70_000;
+        WorkQueue.Settings settings = new WorkQueue.Settings(
+                "q", Optional.of("t"), Optional.empty(), count, 1L << 30, WhenFull.REJECT, 1L << 30);
+        AtomicInteger leased = new AtomicInteger();
+        WorkQueue queue = node().workQueues()
+                .open(
+                        settings,
+                        leases -> leases.forEach(lease -> {
+                            if (leased.incrementAndGet() > 1) {
+                                lease.acknowledge();
+                            }
+                        }));
+        await(queue.ready());
+        publish(0, count, QoS.AT_LEAST_ONCE);
+
+        queue.setWindow(100);
+
+        until(
+                "only the first is left",
+                () -> leased.get() == count && queue.queue().messages() == 1);
     }
 
     @Test

@@ -51,7 +51,8 @@ final class QueueCheck {
 
     /** A delivery that is altered, was refused to its publisher, or has a wrong count. */
     Optional<String> wrongDelivery() {
-        Map<String, Publication> byText = publications().collect(Collectors.toMap(each -> each.message().text(), each -> each));
+        Map<String, Publication> byText =
+                publications().collect(Collectors.toMap(each -> each.message().text(), each -> each));
         for (Receipt receipt : workload.receipts()) {
             Publication sent = byText.get(receipt.text);
             List<UserProperty> users = receipt.packet.properties().userProperties();
@@ -95,7 +96,10 @@ final class QueueCheck {
                 }
                 // a first attempt may have been refused, and its answer lost
                 boolean mayBeLate = each.isRetransmitted() && publisher.isMqtt5();
-                if (each.isAcknowledged() && !mayBeLate && processed.containsKey(text) && !deadLetters.contains(text)
+                if (each.isAcknowledged()
+                        && !mayBeLate
+                        && processed.containsKey(text)
+                        && !deadLetters.contains(text)
                         && (before == null || processed.get(text) > processed.get(before))) {
                     lastProcessed.put(key, text);
                 }
@@ -113,7 +117,13 @@ final class QueueCheck {
             for (Receipt other : others) {
                 if (!isExcused(other, receipt)) {
                     return Optional.of("overlap: %s got %s at %d ms, while %s had %s since %d ms"
-                            .formatted(receipt.worker.id(), receipt.text, receipt.millis, other.worker.id(), other.text, other.millis));
+                            .formatted(
+                                    receipt.worker.id(),
+                                    receipt.text,
+                                    receipt.millis,
+                                    other.worker.id(),
+                                    other.text,
+                                    other.millis));
                 }
             }
             others.add(receipt);
@@ -122,7 +132,9 @@ final class QueueCheck {
     }
 
     private long releasedMillis(Receipt receipt) {
-        return Math.min(Math.min(receipt.answeredMillis, receipt.visit.endMillis()), receipt.millis + workload.policy().ackTimeoutMillis());
+        return Math.min(
+                Math.min(receipt.answeredMillis, receipt.visit.endMillis()),
+                receipt.millis + workload.policy().ackTimeoutMillis());
     }
 
     /** The node of a worker may have been cut off or paused, and so have delivered late, or have been given up. */

@@ -1,6 +1,5 @@
 package org.rmqtt.simulator;
 
-import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -9,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.queue.Queues;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
@@ -82,7 +82,12 @@ public final class QueueSimulation {
         } catch (AssertionError e) {
             failure = e;
         }
-        return new Simulation.Result(failure, scheduler.traceHash(), faults.size(), workload.receipts().size(), cluster.coverage().reached());
+        return new Simulation.Result(
+                failure,
+                scheduler.traceHash(),
+                faults.size(),
+                workload.receipts().size(),
+                cluster.coverage().reached());
     }
 
     private static void fail(String problem) {
@@ -106,8 +111,12 @@ public final class QueueSimulation {
 
     /** Half of the faults hit the node that dispatches the queue. */
     private void begin(Fault drawn) {
-        int target = queues.dispatcher().filter(node -> drawn.seed() % 2 == 0).map(node -> (int) node.id() - 1).orElse(drawn.target());
-        Runnable end = new Fault(drawn.kind(), drawn.startMillis(), drawn.durationMillis(), target, drawn.seed()).begin(cluster, budget);
+        int target = queues.dispatcher()
+                .filter(node -> drawn.seed() % 2 == 0)
+                .map(node -> (int) node.id() - 1)
+                .orElse(drawn.target());
+        Runnable end = new Fault(drawn.kind(), drawn.startMillis(), drawn.durationMillis(), target, drawn.seed())
+                .begin(cluster, budget);
         scheduler.afterMillis(drawn.durationMillis(), () -> {
             cluster.note("FAULT " + drawn.kind() + " ends");
             end.run();
@@ -122,7 +131,8 @@ public final class QueueSimulation {
             long listed = 0;
             for (Queues each : queues.all()) {
                 List<DeadLetter> letters = await(each.deadLetters(QueueWorkload.QUEUE, Integer.MAX_VALUE));
-                letters.forEach(letter -> deadLetters.add(SimClient.text(letter.message().payload())));
+                letters.forEach(letter ->
+                        deadLetters.add(SimClient.text(letter.message().payload())));
                 listed += letters.size();
             }
             // with little memory only the first ones are listed; the audit then shows whether the others exist
@@ -140,13 +150,18 @@ public final class QueueSimulation {
 
     private Optional<String> unfinished() {
         cluster.nodes().forEach(SimNode::start);
-        if (!cluster.nodes().stream().allMatch(SimNode::isHealthy) || queues.all().size() < cluster.nodes().size()) {
+        if (!cluster.nodes().stream().allMatch(SimNode::isHealthy)
+                || queues.all().size() < cluster.nodes().size()) {
             return Optional.of("not ready: a node does not accept clients");
         }
         if (queues.dispatcher().isEmpty() || queues.sum("messages") > 0) {
-            return Optional.of("stuck: the queue has no dispatcher, or does not drain: " + queues.all().stream().map(Queues::queues).toList());
+            return Optional.of("stuck: the queue has no dispatcher, or does not drain: "
+                    + queues.all().stream().map(Queues::queues).toList());
         }
-        return workload.publishers().stream().filter(each -> !each.isQuiet()).findFirst().map(each -> "stuck: " + each.describe());
+        return workload.publishers().stream()
+                .filter(each -> !each.isQuiet())
+                .findFirst()
+                .map(each -> "stuck: " + each.describe());
     }
 
     /** The dead letters must survive a power loss while they are retried, and then be processed. */
@@ -155,7 +170,8 @@ public final class QueueSimulation {
         retryDeadLetters();
         workload.publish(10);
         scheduler.runFor(dice.below(100));
-        List<SimNode> victims = dice.oneIn(2) ? cluster.nodes() : queues.dispatcher().stream().toList();
+        List<SimNode> victims =
+                dice.oneIn(2) ? cluster.nodes() : queues.dispatcher().stream().toList();
         cluster.note("AUDIT: nodes " + victims.stream().map(SimNode::id).toList() + " lose power");
         victims.forEach(SimNode::losePower);
         workload.dropSilent();

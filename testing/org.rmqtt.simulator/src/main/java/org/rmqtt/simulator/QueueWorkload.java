@@ -75,7 +75,9 @@ final class QueueWorkload {
                 Receipt receipt = new Receipt(client, packet, scheduler.millis());
                 receipts.add(receipt);
                 boolean isLate = isActive && dice.oneIn(100);
-                scheduler.afterMillis(isLate ? dice.below(2 * policy.ackTimeoutMillis) : dice.below(workMillis), () -> answer(receipt));
+                scheduler.afterMillis(
+                        isLate ? dice.below(2 * policy.ackTimeoutMillis) : dice.below(workMillis),
+                        () -> answer(receipt));
             });
         }
 
@@ -88,7 +90,10 @@ final class QueueWorkload {
                 if (receipt.visit.endMillis() == Scheduler.NEVER) {
                     client.close();
                 }
-            } else if (client.acknowledge(receipt.visit, receipt.packet.packetId(), fails ? ReasonCode.UNSPECIFIED_ERROR : ReasonCode.SUCCESS)) {
+            } else if (client.acknowledge(
+                    receipt.visit,
+                    receipt.packet.packetId(),
+                    fails ? ReasonCode.UNSPECIFIED_ERROR : ReasonCode.SUCCESS)) {
                 receipt.answeredMillis = scheduler.millis();
                 receipt.isProcessed = !fails;
             }
@@ -117,14 +122,22 @@ final class QueueWorkload {
     private Map<String, Object> properties() {
         Map<String, Object> properties = new TreeMap<>();
         Map.of(
-                        "name", QUEUE,
-                        "topic_filter", "q/#",
-                        "shared_group", "g",
-                        "order_by", policy.orderBy,
-                        "ack_timeout", policy.ackTimeoutMillis + "ms",
-                        "retry_delay", 100 * (changes % 3) + "ms",
-                        "max_deliveries", policy.maxDeliveries,
-                        "max_messages", policy.maxMessages)
+                        "name",
+                        QUEUE,
+                        "topic_filter",
+                        "q/#",
+                        "shared_group",
+                        "g",
+                        "order_by",
+                        policy.orderBy,
+                        "ack_timeout",
+                        policy.ackTimeoutMillis + "ms",
+                        "retry_delay",
+                        100 * (changes % 3) + "ms",
+                        "max_deliveries",
+                        policy.maxDeliveries,
+                        "max_messages",
+                        policy.maxMessages)
                 .forEach((key, value) -> properties.put("queues.0." + key, value));
         return properties;
     }
@@ -155,7 +168,11 @@ final class QueueWorkload {
     private void keepConnected(SimClient client) {
         boolean isStuck = client.hasSocket()
                 && !client.isConnected()
-                && scheduler.millis() - client.visits().get(client.visits().size() - 1).startMillis() > CONNECT_TIMEOUT_MILLIS;
+                && scheduler.millis()
+                                - client.visits()
+                                        .get(client.visits().size() - 1)
+                                        .startMillis()
+                        > CONNECT_TIMEOUT_MILLIS;
         if (isStuck || (client.isBrokerSilent() && dice.oneIn(3))) {
             client.drop(true);
         }
@@ -207,11 +224,15 @@ final class QueueWorkload {
         scheduler.afterMillis(dice.between(1, 3000), this::disturb);
         int index = dice.below(workers.size());
         Worker worker = workers.get(index);
-        SimNode node = dice.oneIn(2) ? dice.pick(cluster.nodes()) : queues.dispatcher().orElse(cluster.node(1));
+        SimNode node =
+                dice.oneIn(2) ? dice.pick(cluster.nodes()) : queues.dispatcher().orElse(cluster.node(1));
         switch (dice.below(8)) {
             case 0 -> worker.client.drop(true);
             case 1 -> worker.client.connect(node);
-            case 2 -> worker.hung = worker.client.isConnected() ? worker.client.visits().get(worker.client.visits().size() - 1) : worker.hung;
+            case 2 ->
+                worker.hung = worker.client.isConnected()
+                        ? worker.client.visits().get(worker.client.visits().size() - 1)
+                        : worker.hung;
             case 3 -> {
                 worker.client.drop(!dice.oneIn(3));
                 workers.set(index, new Worker());
@@ -234,6 +255,9 @@ final class QueueWorkload {
     /** After a power loss, which no client notices by itself. */
     void dropSilent() {
         publishers.stream().filter(SimClient::isBrokerSilent).forEach(client -> client.drop(false));
-        workers.stream().map(worker -> worker.client).filter(SimClient::isBrokerSilent).forEach(client -> client.drop(false));
+        workers.stream()
+                .map(worker -> worker.client)
+                .filter(SimClient::isBrokerSilent)
+                .forEach(client -> client.drop(false));
     }
 }

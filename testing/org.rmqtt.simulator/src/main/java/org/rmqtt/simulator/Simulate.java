@@ -142,7 +142,7 @@ public final class Simulate implements Callable<Integer> {
                         result.faults() - needless.size(),
                         result.faults(),
                         failedSeed,
-runsQueues ? " --queues" : "",
+                        runsQueues ? " --queues" : "",
                         option("--with", with),
                         option("--without", without),
                         option("--skip", needless)));

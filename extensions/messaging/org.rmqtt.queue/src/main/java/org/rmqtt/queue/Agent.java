@@ -150,7 +150,7 @@ final class Agent {
 
     /** The consumers are announced only when the node is clear, since new deliveries would keep it busy. */
     private void checked(Link link, boolean isBusy) {
-        if (isBusy && link.isOpen()) {
+        if (isBusy && link.isOpen() && !link.isOlderThan(definition.ackTimeout())) {
             uncleared.add(link);
         } else if (link.isOpen()) {
             cleared.add(link);

@@ -3,6 +3,7 @@ package org.rmqtt.queue;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
@@ -10,10 +11,12 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.queue.QueueControl;
 import org.rmqtt.api.queue.WorkQueue;
 
-/** Moves leased messages between a queue and its dead letters, and tries until it succeeds. The lease windows bound it. Confined to the queue's loop. */
+/** Copies leased messages to another stored queue, and tries until it succeeds. The lease window bounds it. Confined to the queue's loop. */
 final class Appender {
     private final Host host;
     private final String queue;
+    private final Feed target;
+    private final BooleanSupplier isPaused;
     private final Executor loop;
     private final Deque<Move> unsent = new ArrayDeque<>();
     private @Nullable Publisher publisher;
@@ -21,9 +24,11 @@ final class Appender {
     private boolean isClosed;
 
     /** {@code done} runs when the target has the message, or the lease is withdrawn. */
-    record Move(WorkQueue.Lease lease, Feed target, Message message, String reason, Runnable done) {}
+    record Move(WorkQueue.Lease lease, Message message, String reason, Runnable done) {}
 
-    Appender(Host host, String queue, Executor loop) {
+    Appender(Host host, String queue, Feed target, BooleanSupplier isPaused, Executor loop) {
+        this.target = target;
+        this.isPaused = isPaused;
         this.host = host;
         this.queue = queue;
         this.loop = loop;
@@ -40,7 +45,11 @@ final class Appender {
     }
 
     private void send() {
-        while (!isClosed && !isWaitingForTick && !unsent.isEmpty() && (publisher == null || !publisher.isBusy())) {
+        while (!isClosed
+                && !isWaitingForTick
+                && !unsent.isEmpty()
+                && !isPaused.getAsBoolean()
+                && (publisher == null || !publisher.isBusy())) {
             Move move = unsent.remove();
             if (move.lease.isWithdrawn()) {
                 loop.execute(move.done);
@@ -54,7 +63,7 @@ final class Appender {
                     move.reason,
                     host.runtime().nodeId(),
                     host.clock().getAsLong());
-            used.append(move.target, stored)
+            used.append(target, stored)
                     .whenCompleteAsync((nothing, failure) -> sent(move, used, failure == null), loop);
         }
     }

@@ -9,7 +9,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.feed.Feed;
-import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.queue.WorkQueue;
 
@@ -21,8 +20,8 @@ final class DeadLetters {
     private static final int LISTED = 1000;
     private static final long LISTED_BYTES = 8L << 20;
 
-    private final Feed queue;
-    private final Appender appender;
+    private final Appender toStore;
+    private final Appender toQueue;
     private final Executor loop;
     private final QueueCounters counters;
     private final WorkQueue store;
@@ -38,8 +37,6 @@ final class DeadLetters {
 
     /** Any thread. */
     DeadLetters(Host host, QueueDefinition definition, Feed queue, QueueCounters counters, Executor loop) {
-        this.queue = queue;
-        this.appender = new Appender(host, definition.name(), loop);
         this.loop = loop;
         this.counters = counters;
         this.store = host.runtime()
@@ -51,8 +48,13 @@ final class DeadLetters {
                                 Optional.empty(),
                                 Integer.MAX_VALUE,
                                 definition.maxBytes(),
-                                WhenFull.DROP_OLDEST, LISTED_BYTES),
+                                definition.whenFull(),
+                                LISTED_BYTES),
                         leases -> loop.execute(() -> leases.forEach(this::leased)));
+        // while the store is full, failed messages stay in the queue; a retry must get into a full queue, or neither
+        // could drain
+        this.toStore = new Appender(host, definition.name(), store, store::isFull, loop);
+        this.toQueue = new Appender(host, definition.name(), queue, () -> false, loop);
         this.drops = new DropMeter(store, counters, QueueCounters.Name.DEAD_LETTERS_DROPPED);
     }
 
@@ -63,7 +65,7 @@ final class DeadLetters {
 
     /** Stores a job as a dead letter, and then runs an action. */
     void add(Job job, String reason, Runnable done) {
-        appender.add(new Appender.Move(job.lease, store, job.message, reason, () -> {
+        toStore.add(new Appender.Move(job.lease, job.message, reason, () -> {
             counters.add(QueueCounters.Name.DEAD_LETTERED, job.lease.isWithdrawn() ? 0 : 1);
             done.run();
         }));
@@ -89,7 +91,8 @@ final class DeadLetters {
         }
         toRetry = store.isHere() ? Math.min(toRetry, store.queue().messages()) : 0;
         drops.tick();
-        appender.tick();
+        toStore.tick();
+        toQueue.tick();
     }
 
     private void removeWithdrawn() {
@@ -132,7 +135,7 @@ final class DeadLetters {
     private long retry(WorkQueue.Lease lease) {
         retrying++;
         Message stored = lease.message();
-        appender.add(new Appender.Move(lease, queue, Envelope.unwrap(stored), Envelope.reason(stored), () -> {
+        toQueue.add(new Appender.Move(lease, Envelope.unwrap(stored), Envelope.reason(stored), () -> {
             retrying--;
             lease.acknowledge();
         }));
@@ -152,6 +155,7 @@ final class DeadLetters {
     }
 
     void close() {
-        appender.close();
+        toStore.close();
+        toQueue.close();
     }
 }

@@ -25,6 +25,7 @@ final class Link {
     private final long node;
     private final long id;
     private final boolean leadsToAgent;
+    private final long openedAt;
     private List<Frame.Entry> entries = new ArrayList<>();
     private List<Message> messages = new ArrayList<>();
     private long bytes;
@@ -39,6 +40,7 @@ final class Link {
         this.node = node;
         this.id = id;
         this.leadsToAgent = leadsToAgent;
+        this.openedAt = context.ticks.now();
         this.timeoutAt = context.ticks.after(TIMEOUT);
     }
 
@@ -58,6 +60,10 @@ final class Link {
     boolean accept(Frame frame) {
         timeoutAt = context.ticks.after(TIMEOUT);
         return frame.sequence() == received++;
+    }
+
+    boolean isOlderThan(Duration age) {
+        return (context.ticks.now() - openedAt) * Ticks.MILLIS > age.toMillis();
     }
 
     boolean hasTimedOut() {

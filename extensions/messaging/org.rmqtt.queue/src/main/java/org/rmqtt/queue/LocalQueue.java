@@ -176,7 +176,7 @@ final class LocalQueue {
                 definition.topicFilter(),
                 true,
                 store.isHere(),
-                store.isFull(),
+                store.isHere() && store.isFull(),
                 stored.oldestMillis(),
                 counters.byName(),
                 gauges);

@@ -88,7 +88,8 @@ record QueueDefinition(
     }
 
     WorkQueue.Settings settings() {
-        return new WorkQueue.Settings(name, Optional.of(mountedFilter()), sharedGroup, maxMessages, maxBytes, whenFull, Long.MAX_VALUE);
+        return new WorkQueue.Settings(
+                name, Optional.of(mountedFilter()), sharedGroup, maxMessages, maxBytes, whenFull, Long.MAX_VALUE);
     }
 
     /** What {@code $queue/NAME} is rewritten to. Rules and tenants thus apply to the queue's topics. */

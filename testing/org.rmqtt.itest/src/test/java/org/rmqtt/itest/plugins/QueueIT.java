@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -13,11 +14,12 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
-/** What of rmqtt-queue needs the framework: its file, the filters of clients, rules, tenants and the plug-in's lifecycle. The simulator has the rest. */
+/** What of rmqtt-queue needs the framework: its file, the filters of clients, rules, tenants and the plug-in's lifecycle; and the keys of the reject policy. The simulator has the rest. */
 class QueueIT {
     private static final String PLUGIN = "rmqtt-queue";
     private static final int NOT_AUTHORIZED = 0x87;
     private static final int FILTER_INVALID = 0x8F;
+    private static final int QUOTA_EXCEEDED = 0x97;
     private static final int PUBACK = 4;
 
     private static final String QUEUES =
@@ -51,11 +53,32 @@ class QueueIT {
 
     private static BrokerProcess start(String queues) throws IOException {
         return BrokerProcess.in(directory)
+                .key("mqtt.mqueue_when_full", "'reject'")
+                .key("listener.tcp.external.max_mqueue_len", "2")
+                .plugin(
+                        "rmqtt-bridge-egress-mqtt",
+                        """
+                        [[bridges]]
+                        name = "down"
+                        server = "127.0.0.1:%d"
+                        queue.max_messages = 2
+                        queue.when_full = "reject"
+                        [[bridges.entries]]
+                        local.topic_filter = "bridged"
+                        """
+                                .formatted(BrokerProcess.freePort()))
                 .plugin(PLUGIN, queues)
+                // neither may touch what consumers get
+                .plugin("rmqtt-message-storage", "")
+                .plugin("rmqtt-topic-rewrite", "")
                 .plugin("rmqtt-http-api", "")
                 .plugin("rmqtt-session-storage", "")
-                .plugin("rmqtt-tenants", "username_separator = '@'\nallow_without_tenant = true")
-                .plugin("rmqtt-acl", """
+                .plugin(
+                        "rmqtt-tenants",
+                        "username_separator = '@'\nallow_without_tenant = true\nmax_queued_bytes = '1KB'")
+                .plugin(
+                        "rmqtt-acl",
+                        """
                         rules = [
                             ['allow', { user = 'w@plant', password = 'x' }, 'connect'],
                             ['allow', { user = 'w@other', password = 'x' }, 'connect'],
@@ -87,7 +110,10 @@ class QueueIT {
     }
 
     private static void call(String action) throws IOException, InterruptedException {
-        assertThat(new Api(broker).call("PUT", "/plugins/1/" + PLUGIN + "/" + action, null).status()).isEqualTo(200);
+        assertThat(new Api(broker)
+                        .call("PUT", "/plugins/1/" + PLUGIN + "/" + action, null)
+                        .status())
+                .isEqualTo(200);
     }
 
     @Test
@@ -109,12 +135,61 @@ class QueueIT {
     }
 
     @Test
+    void aFullSessionRefusesPublishersAndDropsNothing() throws IOException {
+        try (Peer publisher = connect(5, "filler")) {
+            Peer away = Peer.of(5, "away").resume().connect(broker.port());
+            away.subscribe("full", 1);
+            away.disconnect();
+
+            assertThat(List.of(
+                            publisher.publish("full", 1, "a"),
+                            publisher.publish("full", 1, "b"),
+                            publisher.publish("full", 1, "c")))
+                    .containsExactly(0, 0, QUOTA_EXCEEDED);
+
+            try (Peer back = Peer.of(5, "away").resume().connect(broker.port());
+                    Peer old = connect(4, "old")) {
+                old.publish("full", 1, "d");
+                assertThat(List.of(
+                                back.take().text(),
+                                back.take().text(),
+                                back.take().text()))
+                        .containsExactly("a", "b", "d");
+            }
+        }
+    }
+
+    @Test
+    void aTenantAtItsQuotaHasPublishersRefused() throws IOException {
+        Peer away = Peer.of(5, "away").credentials("w@other", "x").resume().connect(broker.port());
+        away.subscribe("quota", 1);
+        away.disconnect();
+
+        try (Peer publisher = Peer.of(5, "filler").credentials("w@other", "x").connect(broker.port())) {
+            assertThat(publisher.publish("quota", 1, "x".repeat(2000))).isZero();
+            assertThat(publisher.publish("quota", 1, "small")).isEqualTo(QUOTA_EXCEEDED);
+        }
+    }
+
+    @Test
+    void aFullBridgeRefusesPublishers() throws IOException {
+        try (Peer publisher = connect(5, "bridged")) {
+            assertThat(List.of(
+                            publisher.publish("bridged", 1, "a"),
+                            publisher.publish("bridged", 1, "b"),
+                            publisher.publish("bridged", 1, "c")))
+                    .containsExactly(0, 0, QUOTA_EXCEEDED);
+        }
+    }
+
+    @Test
     void wrongSubscriptionsAreRefused() throws IOException {
         try (Peer client = connect(5, "wrong")) {
             assertThat(client.subscribe(Props.none(), 1, "$queue/none", "$queue/orders/#", "$queue/", "$queue/plant"))
                     .containsOnly(FILTER_INVALID);
             assertThat(client.subscribe("$queue/orders", 0)).isEqualTo(0x83);
-            assertThat(client.subscribe(Props.none(), 1, "$queue/secrets", "$share/$queue:secrets/secret/#")).containsOnly(NOT_AUTHORIZED);
+            assertThat(client.subscribe(Props.none(), 1, "$queue/secrets", "$share/$queue:secrets/secret/#"))
+                    .containsOnly(NOT_AUTHORIZED);
         }
     }
 
@@ -122,7 +197,8 @@ class QueueIT {
     void aTenantHasOnlyItsOwnQueuesAndTopics() throws IOException {
         try (Peer worker = Peer.of(5, "worker").credentials("w@plant", "x").connect(broker.port());
                 Peer other = Peer.of(5, "worker").credentials("w@other", "x").connect(broker.port())) {
-            assertThat(other.subscribe(Props.none(), 1, "$queue/plant", "$queue/orders")).containsOnly(FILTER_INVALID);
+            assertThat(other.subscribe(Props.none(), 1, "$queue/plant", "$queue/orders"))
+                    .containsOnly(FILTER_INVALID);
             other.subscribe("$share/$queue:plant/jobs/#", 1);
             other.publish("jobs/1", 1, "another tenant's");
             publish("jobs/1", "no tenant's");
@@ -141,7 +217,11 @@ class QueueIT {
         try (Peer worker = connect(5, "follower")) {
             worker.subscribe("$queue/moved", 1);
             broker.secure(PLUGIN, QUEUES.replace("\"before\"", "\"after\""));
-            new Api(broker).await("/subscriptions", all -> all.text().contains("\"after\"") && !all.text().contains("before"));
+            new Api(broker)
+                    .await(
+                            "/subscriptions",
+                            all -> all.text().contains("\"after\"")
+                                    && !all.text().contains("before"));
 
             publish("after", "moved");
 

@@ -59,7 +59,8 @@ record SwapPlan(String bundle, String toml, String change) {
         add(
                 plans,
                 "rmqtt-queue",
-                "[[queues]]\nname = 'soak'\nwhen_full = 'drop_oldest'\nmax_messages = 20000\ntopic_filter = '" + NumberedTraffic.TOPIC + "'",
+                "[[queues]]\nname = 'soak'\nwhen_full = 'drop_oldest'\nmax_messages = 20000\ntopic_filter = '"
+                        + NumberedTraffic.TOPIC + "'",
                 "max_deliveries = %d");
         add(plans, "rmqtt-session-storage", "", "storage.disk.max_size = '%dMB'");
         add(plans, "rmqtt-session-storage-redis", "", "");

@@ -34,7 +34,9 @@ public final class SimQueues {
 
     /** Empty while the plug-in does not run there. */
     public Optional<Queues> on(SimNode node) {
-        return Optional.ofNullable(running.get(node.id())).filter(each -> each.process == node.process()).map(Running::queues);
+        return Optional.ofNullable(running.get(node.id()))
+                .filter(each -> each.process == node.process())
+                .map(Running::queues);
     }
 
     /** The plug-in on all nodes where it runs. */
@@ -46,14 +48,18 @@ public final class SimQueues {
     public long sum(String metric) {
         return all().stream()
                 .flatMap(queues -> queues.queues().stream())
-                .mapToLong(view -> view.gauges().getOrDefault(metric, view.counters().getOrDefault(metric, 0L)))
+                .mapToLong(view ->
+                        view.gauges().getOrDefault(metric, view.counters().getOrDefault(metric, 0L)))
                 .sum();
     }
 
     /** The node that dispatches the first queue, if any. */
     public Optional<SimNode> dispatcher() {
         return cluster.nodes().stream()
-                .filter(node -> on(node).flatMap(queues -> queues.queues().stream().findFirst()).filter(QueueControl.View::isHere).isPresent())
+                .filter(node -> on(node).flatMap(
+                                queues -> queues.queues().stream().findFirst())
+                        .filter(QueueControl.View::isHere)
+                        .isPresent())
                 .findFirst();
     }
 
@@ -73,6 +79,7 @@ public final class SimQueues {
     /** Changes the configuration of all nodes. */
     public void configure(Map<String, ?> newProperties) {
         properties = newProperties;
-        cluster.nodes().forEach(node -> node.onFramework(() -> on(node).ifPresent(queues -> queues.configure(properties))));
+        cluster.nodes()
+                .forEach(node -> node.onFramework(() -> on(node).ifPresent(queues -> queues.configure(properties))));
     }
 }

@@ -1,0 +1,338 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Publish;
+import org.rmqtt.api.queue.QueueControl;
+import org.rmqtt.queue.Queues;
+import org.rmqtt.simulator.world.Publication;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+import org.rmqtt.simulator.world.SimQueues;
+
+/** The policies of {@code rmqtt-queue}, one at a time. {@code QueueSimulation} combines them with faults. */
+class WorkQueueTest extends ClusterScenario {
+    private static final String QUEUE = "$share/$queue:jobs/q/#";
+    private static final String SHARED = "$share/g/q/#";
+
+    private SimQueues queues;
+    private SimClient publisher;
+    private int clients;
+
+    private final class Worker {
+        final SimClient client;
+        final List<Publish> received = new ArrayList<>();
+
+        /** It acknowledges at once what passes the test, and holds the rest. */
+        Worker(long node, String filter, int window, Predicate<String> acknowledges) {
+            client = new SimClient(cluster, "worker" + ++clients, true).withMqtt5(window);
+            client.acknowledgeManually(packet -> {
+                received.add(packet);
+                if (acknowledges.test(SimClient.text(packet.payload()))) {
+                    answer(packet, ReasonCode.SUCCESS);
+                }
+            });
+            connect(client, node);
+            subscribe(client, filter, QoS.AT_LEAST_ONCE);
+        }
+
+        void answer(Publish packet, ReasonCode reason) {
+            client.acknowledge(client.visits().get(client.visits().size() - 1), packet.packetId(), reason);
+        }
+
+        Publish await(int count) {
+            until(client.id() + " has " + count + " messages", () -> received.size() >= count);
+            return received.get(count - 1);
+        }
+
+        /** Each as its text, a # and its delivery count. */
+        List<String> history() {
+            return received.stream()
+                    .map(each -> SimClient.text(each.payload()) + "#"
+                            + each.properties().userProperties().get(0).value())
+                    .toList();
+        }
+    }
+
+    private static Map<String, Object> properties(Object... keysAndValues) {
+        Map<String, Object> properties = new TreeMap<>(Map.of("queues.0.name", "jobs", "queues.0.topic_filter", "q/#"));
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            properties.put("queues.0." + keysAndValues[i], keysAndValues[i + 1]);
+        }
+        return properties;
+    }
+
+    private void start(int nodes, Map<String, Object> properties) {
+        queues = new SimQueues(create(1, SimCluster.Settings.of(nodes)), properties);
+        cluster.start();
+        settle();
+        publisher = new SimClient(cluster, "publisher", false).withMqtt5(16);
+        connect(publisher, queues.dispatcher().isPresent() ? otherNode() : 1);
+    }
+
+    private long otherNode() {
+        return queues.dispatcher().orElseThrow().id() % cluster.nodes().size() + 1;
+    }
+
+    private void publish(String topic, int from, int to) {
+        IntStream.range(from, to).forEach(i -> publisher.publish(topic, "m" + i, QoS.AT_LEAST_ONCE));
+        until("all are acknowledged", publisher::isQuiet);
+    }
+
+    private List<DeadLetter> deadLetters() {
+        settle();
+        return queues.all().stream()
+                .flatMap(each -> await(each.deadLetters("jobs", 1000)).stream())
+                .toList();
+    }
+
+    private List<String> deadTexts() {
+        return deadLetters().stream()
+                .map(letter -> SimClient.text(letter.message().payload()))
+                .toList();
+    }
+
+    private Queues plugin() {
+        return queues.all().get(0);
+    }
+
+    @Test
+    void aHungWorkerHoldsOnlyItsWindowUntilTheTimeout() {
+        start(3, properties());
+        Worker hung = new Worker(1, QUEUE, 4, text -> false);
+        Worker fast = new Worker(2, QUEUE, 4, text -> true);
+        settle();
+
+        publish("q/a", 0, 100);
+        settle();
+
+        assertThat(hung.received).hasSize(4);
+        assertThat(fast.received).hasSize(96);
+        fast.await(100);
+        assertThat(fast.history().subList(96, 100))
+                .isEqualTo(hung.history().stream()
+                        .map(each -> each.replace("#1", "#2"))
+                        .toList());
+        settle();
+        assertThat(List.of(queues.sum("messages"), queues.sum("redelivered"), queues.sum("consumers")))
+                .containsExactly(0L, 4L, 2L);
+    }
+
+    @Test
+    void aMessageBecomesADeadLetterAfterItsLastDeliveryAndCanBeRetried() {
+        start(1, properties("max_deliveries", 3, "ack_timeout", "2s"));
+        Worker worker = new Worker(1, QUEUE, 16, text -> false);
+        publish("q/a", 0, 1);
+
+        worker.answer(worker.await(1), ReasonCode.UNSPECIFIED_ERROR);
+        worker.answer(worker.await(3), ReasonCode.UNSPECIFIED_ERROR);
+
+        assertThat(deadLetters()).singleElement().satisfies(letter -> {
+            assertThat(letter.reason()).isEqualTo("rejected by the consumer (delivery 3)");
+            assertThat(await(plugin().retryDeadLetters("jobs", letter.id()))).isOne();
+        });
+        assertThat(worker.await(4).topic()).isEqualTo("q/a");
+        assertThat(worker.history()).containsExactly("m0#1", "m0#2", "m0#3", "m0#1");
+        assertThat(deadLetters()).isEmpty();
+    }
+
+    @Test
+    void aLateAcknowledgementCounts() {
+        start(1, properties("ack_timeout", "2s", "max_inflight", 1));
+        Worker slow = new Worker(1, QUEUE, 16, text -> false);
+        publish("q/a", 0, 2);
+        until("the first has timed out", () -> queues.sum("timeouts") == 1);
+
+        slow.answer(slow.await(1), ReasonCode.SUCCESS);
+
+        slow.await(2);
+        assertThat(slow.history()).containsExactly("m0#1", "m1#1");
+    }
+
+    @Test
+    void aMessageThatCrashesWorkersTakesNoOthersWithIt() {
+        start(1, properties());
+        publish("q/a", 0, 5);
+
+        for (int crashes = 0; crashes < 5; crashes++) {
+            Worker worker = new Worker(1, QUEUE, 16, text -> false);
+            for (int next = 1; !SimClient.text(worker.await(next).payload()).equals("m0"); next++) {
+                worker.answer(worker.await(next), ReasonCode.SUCCESS);
+            }
+            worker.client.drop(true);
+        }
+
+        assertThat(deadTexts()).containsExactly("m0");
+    }
+
+    @Test
+    void anExistingSharedGroupReadsTheQueueWithinTheSpecification() {
+        start(3, Map.of());
+        Worker first = new Worker(1, SHARED, 16, text -> false);
+        queues.configure(properties("shared_group", "g"));
+        settle();
+        publish("q/a", 0, 2);
+        Publish rejected = first.await(1);
+        Worker second = new Worker(2, SHARED, 16, text -> true);
+
+        first.answer(rejected, ReasonCode.UNSPECIFIED_ERROR);
+
+        second.await(1);
+        assertThat(first.history()).containsExactly("m0#1", "m1#1");
+        assertThat(second.history()).containsExactly("m1#2");
+        assertThat(first.client.visits().get(0).brokerEndMillis())
+                .isLessThan(second.client.deliveries().get(0).millis());
+        assertThat(deadTexts()).containsExactly("m0");
+    }
+
+    @Test
+    void aKeyThatIsHeldDelaysNoOtherKey() {
+        start(1, properties("order_by", "topic"));
+        publish("q/held", 0, 500);
+        publish("q/other", 500, 503);
+
+        Worker worker = new Worker(1, QUEUE, 16, text -> !text.equals("m0"));
+        settle();
+
+        assertThat(worker.history()).containsExactly("m0#1", "m500#1", "m501#1", "m502#1");
+        worker.answer(worker.received.get(0), ReasonCode.SUCCESS);
+        worker.await(503);
+        assertThat(worker.history().subList(4, 503))
+                .isEqualTo(IntStream.range(1, 500).mapToObj(i -> "m" + i + "#1").toList());
+    }
+
+    @Test
+    void aKeyStaysWithItsWorkerWhileTheQueueFailsOver() {
+        start(3, properties("order_by", "clientid"));
+        Worker holder = new Worker(otherNode(), QUEUE, 16, text -> false);
+        publish("q/a", 0, 2);
+        Publish held = holder.await(1);
+        Worker other = new Worker(otherNode(), QUEUE, 16, text -> true);
+
+        queues.dispatcher().orElseThrow().kill();
+        until("another node dispatches", () -> queues.dispatcher().isPresent());
+        settle();
+        settle();
+
+        assertThat(other.received).isEmpty();
+        assertThat(holder.received).hasSize(1);
+        holder.answer(held, ReasonCode.SUCCESS);
+        holder.client.disconnect();
+        other.await(2);
+        assertThat(other.history()).containsExactly("m0#1", "m1#1");
+    }
+
+    @Test
+    void whatANodeHasQueuedAloneReachesWorkersOfOtherNodesAfterItJoins() {
+        queues = new SimQueues(create(1, SimCluster.Settings.of(3)), properties("order_by", "topic"));
+        cluster.node(1).startStandalone();
+        cluster.node(2).start();
+        cluster.node(3).start();
+        until("all are ready", () -> cluster.nodes().stream().allMatch(SimNode::isReady));
+        publisher = persistent("publisher", 1);
+        publish("q/a", 0, 3);
+        Worker worker = new Worker(2, QUEUE, 16, text -> true);
+
+        join(1);
+
+        expect(worker.client, "m0", "m1", "m2");
+        publish("q/a", 3, 4);
+        expect(worker.client, "m0", "m1", "m2", "m3");
+    }
+
+    @Test
+    void aFullQueueRefusesMqtt5AndPausesMqtt3OnEveryNode() {
+        start(3, properties("max_messages", 3));
+        IntStream.range(0, 4).forEach(i -> publish("q/a", i, i + 1));
+        SimClient old = persistent("old", otherNode());
+        old.publish("q/a", "paused", QoS.EXACTLY_ONCE);
+        publish("elsewhere", 4, 5);
+        settle();
+
+        assertThat(publisher.publications())
+                .extracting(Publication::isRefused)
+                .containsExactly(false, false, false, true, false);
+        assertThat(old.acknowledged()).isEmpty();
+        Worker worker = new Worker(1, QUEUE, 16, text -> true);
+        worker.await(4);
+        assertThat(worker.history()).containsExactly("m0#1", "m1#1", "m2#1", "paused#1");
+    }
+
+    @Test
+    void aFullQueueRejectsAfterARestartWithoutThePlugin() {
+        start(1, properties("max_messages", 2));
+        publish("q/a", 0, 2);
+        cluster.node(1).onBoot(() -> {});
+        terminate(1);
+        cluster.start();
+        connect(publisher, 1);
+
+        publish("q/a", 2, 3);
+
+        assertThat(publisher.publications().get(2).isRefused()).isTrue();
+        queues.start(cluster.node(1));
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m0", "m1");
+    }
+
+    @Test
+    void fullDeadLettersDropNothingIfTheQueueRejects() {
+        start(1, properties("max_deliveries", 1, "ack_timeout", "100ms", "max_size", "1KB"));
+        Worker hung = new Worker(1, QUEUE, 16, text -> false);
+        for (int i = 0; i < 6; i++) {
+            publisher.publish(new SimClient.Published("q/a", "m" + i, QoS.AT_LEAST_ONCE, false, 600));
+            settle();
+        }
+        hung.client.disconnect();
+
+        assertThat(publisher.acknowledged()).hasSize(4);
+        assertThat(deadTexts()).containsExactly("m0", "m1");
+        Worker worker = new Worker(1, QUEUE, 16, text -> true);
+        for (int retries = 0; retries < 2; retries++) {
+            await(plugin().retryDeadLetters("jobs", ""));
+            settle();
+        }
+        assertThat(worker.client.received()).containsExactly("m0", "m1", "m2", "m3");
+    }
+
+    @Test
+    void dropOldestCountsItsDropsButNotAPurge() {
+        start(1, properties("max_messages", 3, "when_full", "drop_oldest"));
+        publish("q/a", 0, 5);
+        settle();
+
+        assertThat(await(plugin().purge("jobs"))).isEqualTo(3);
+
+        publish("q/a", 5, 9);
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m6", "m7", "m8");
+        assertThat(queues.sum("dropped")).isEqualTo(3);
+    }
+
+    @Test
+    void onlyAQueueThatIsNotConfiguredCanBeDeleted() {
+        start(3, properties());
+        publish("q/a", 0, 1);
+        assertThat(plugin().delete("jobs").toCompletableFuture()).isCompletedExceptionally();
+        queues.configure(Map.of());
+        settle();
+        assertThat(plugin().queues()).singleElement().returns(false, QueueControl.View::isConfigured);
+
+        assertThat(await(plugin().delete("jobs"))).isTrue();
+
+        assertThat(plugin().queues()).isEmpty();
+        queues.configure(properties());
+        settle();
+        publish("q/a", 1, 2);
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "m1");
+    }
+}
