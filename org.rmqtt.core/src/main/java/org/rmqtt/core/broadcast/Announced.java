@@ -1,6 +1,5 @@
 package org.rmqtt.core.broadcast;
 
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
@@ -10,10 +9,10 @@ import org.rmqtt.wire.AnnouncementProto;
 import org.rmqtt.wire.DemandProto;
 import org.rmqtt.wire.PresenceProto;
 
-/** What another node has announced. Written on the thread of the package; clients may be read anywhere. */
+/** What another node has announced. Written on the thread of the package; clients and filters may be read anywhere. */
 final class Announced {
     final Map<String, PresenceProto> clients = new ConcurrentHashMap<>();
-    final Map<String, DemandProto> filters = new HashMap<>();
+    final Map<String, DemandProto> filters = new ConcurrentHashMap<>();
 
     /** Those of the filters that are of shared groups. */
     final Set<String> groups = new HashSet<>();

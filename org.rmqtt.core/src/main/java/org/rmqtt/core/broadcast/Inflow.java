@@ -19,7 +19,6 @@ import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command;
-import org.rmqtt.state.InnerIds;
 import org.rmqtt.wire.RelayProto;
 import org.rmqtt.wire.RelayedProto;
 import org.rmqtt.wire.codec.WireMessages;
@@ -152,12 +151,7 @@ final class Inflow {
     static void toGroup(OwnNode host, LoopDelivery delivery, Message message, int mark, Ticket ticket) {
         delivery.openInbox();
         delivery.persistence().begin(message, ticket::add, ticket::settle);
-        if (!delivery.shared()
-                .take(
-                        message,
-                        filter -> PeerLink.mark(filter.text()) == mark,
-                        member -> !InnerIds.isReserved(member.clientId()),
-                        ticket)) {
+        if (!delivery.shared().take(message, filter -> PeerLink.mark(filter.text()) == mark, ticket)) {
             host.counters().add(Counter.NOT_SUBSCRIBED.of(message.origin().kind()));
         }
         delivery.persistence().end();

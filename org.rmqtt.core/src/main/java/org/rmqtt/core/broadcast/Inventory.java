@@ -2,8 +2,10 @@ package org.rmqtt.core.broadcast;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.core.env.Environment;
@@ -39,12 +41,10 @@ final class Inventory implements StateObserver {
         int subscribers;
         int connected;
 
-        DemandProto told() {
-            if (subscribers == 0) {
-                return DemandProto.NOBODY;
-            }
-            return connected > 0 ? DemandProto.CONNECTED_MEMBERS : DemandProto.SUBSCRIBERS;
-        }
+        /** The members of a shared group whose queues are full; null if there are none. */
+        Set<String> full;
+
+        DemandProto told = DemandProto.NOBODY;
     }
 
     /** {@code foreignStamps} tells the highest stamp that other nodes have for a client. */
@@ -86,8 +86,7 @@ final class Inventory implements StateObserver {
         readers.removeIf(each -> each.filters.hasEnded() || each == reader);
         readers.add(reader);
         reader.filters.begin(
-                filters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue()
-                        .told())));
+                filters.entrySet().stream().collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().told)));
         reader.clients.begin(clients.entrySet().stream()
                 .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().presence)));
     }
@@ -99,7 +98,37 @@ final class Inventory implements StateObserver {
     }
 
     synchronized boolean hasConnectedMembers(String group) {
-        return filters.containsKey(group) && filters.get(group).connected > 0;
+        return filters.containsKey(group) && filters.get(group).told == DemandProto.CONNECTED_MEMBERS;
+    }
+
+    /** A full member is announced like an offline one, so that peers prefer the other members. */
+    synchronized void setFull(String clientId, String group, boolean isFull) {
+        Demand demand = filters.get(group);
+        if (demand != null) {
+            Set<String> full = demand.full == null ? new HashSet<>() : demand.full;
+            boolean isChanged = isFull ? full.add(clientId) : full.remove(clientId);
+            demand.full = full.isEmpty() ? null : full;
+            if (isChanged) {
+                count(group, 0, 0);
+            }
+        }
+    }
+
+    private DemandProto told(Demand demand) {
+        if (demand.subscribers == 0) {
+            return DemandProto.NOBODY;
+        }
+        boolean hasRoom = demand.full == null
+                ? demand.connected > 0
+                : demand.connected > demand.full.size()
+                        || demand.connected
+                                > demand.full.stream().filter(this::isOnline).count();
+        return hasRoom ? DemandProto.CONNECTED_MEMBERS : DemandProto.SUBSCRIBERS;
+    }
+
+    private boolean isOnline(String clientId) {
+        PresenceProto presence = of(clientId);
+        return presence != null && presence.getOnline();
     }
 
     /** The session of this node is the newest one of its client, also beside a stamp that has not been announced. */
@@ -136,15 +165,15 @@ final class Inventory implements StateObserver {
 
     private synchronized void change(ClientRecord client) {
         Client before = clients.get(client.clientId());
-        if (client.isOnline() != (before != null && before.presence.getOnline())) {
-            client.subscriptions().stream()
-                    .filter(Subscription::isShared)
-                    .forEach(each -> count(each.text(), 0, client.isOnline() ? 1 : -1));
-        }
         if (client.connectionId() != MOVE && (before == null || before.epoch != client.epoch())) {
             put(client, nextStamp(client.clientId(), client.timeMillis()));
         } else {
             put(client, before == null ? 0 : before.presence.getStamp());
+        }
+        if (client.isOnline() != (before != null && before.presence.getOnline())) {
+            client.subscriptions().stream()
+                    .filter(Subscription::isShared)
+                    .forEach(each -> count(each.text(), 0, client.isOnline() ? 1 : -1));
         }
     }
 
@@ -196,8 +225,8 @@ final class Inventory implements StateObserver {
 
     private synchronized void count(ClientRecord client, Subscription subscription, int more) {
         if (subscription.isShared()) {
-            PresenceProto presence = of(client.clientId());
-            count(subscription.text(), more, presence != null && presence.getOnline() ? more : 0);
+            count(subscription.text(), more, isOnline(client.clientId()) ? more : 0);
+            setFull(client.clientId(), subscription.text(), false);
         } else if (!RewrittenFilters.isNote(subscription.text()) && !PeerLink.isGroup(subscription.matched())) {
             count(subscription.matched(), more, 0);
         }
@@ -206,15 +235,16 @@ final class Inventory implements StateObserver {
     private void count(String filter, int subscribers, int connected) {
         int size = filters.size();
         Demand demand = filters.computeIfAbsent(filter, any -> new Demand());
-        DemandProto before = demand.told();
+        DemandProto before = demand.told;
         demand.subscribers += subscribers;
         demand.connected += connected;
         if (demand.subscribers == 0) {
             filters.remove(filter);
         }
         weight += (filters.size() - size) * StateWeight.announcement(filter);
-        if (demand.told() != before) {
-            readers.forEach(reader -> reader.filters.add(filter, demand.told()));
+        demand.told = told(demand);
+        if (demand.told != before) {
+            readers.forEach(reader -> reader.filters.add(filter, demand.told));
         }
     }
 }

@@ -20,6 +20,8 @@ import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.delivery.BroadcastGroups;
+import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.wire.AnnouncementProto;
@@ -30,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node among the others, as long as it has one network. Confined to the thread of the package but for what the network calls. */
-final class Mesh implements PeerListener {
+final class Mesh implements PeerListener, BroadcastGroups {
     private static final Logger LOG = LoggerFactory.getLogger(Mesh.class);
     private static final long TICK_MILLIS = 250;
     private static final long BACKLOG_POLL_MILLIS = 5;
@@ -69,6 +71,7 @@ final class Mesh implements PeerListener {
         retained.whenChanged(topic -> peers.values().forEach(peer -> peer.retainedChanged(topic)));
         host.services().cluster().setFetcher(new SessionTaker(this));
         host.services().cluster().setLeftBehind(Set.of());
+        host.nodeDelivery().setBroadcastGroups(this);
         network.listen(this);
         network.answerLater(Broadcast.PLUGIN, question -> CompletableFuture.completedFuture(question)
                 .thenComposeAsync(this::answer, host.thread())
@@ -104,6 +107,7 @@ final class Mesh implements PeerListener {
                             .collect(Collectors.toSet()));
         }
         host.services().cluster().setFetcher(null);
+        host.nodeDelivery().setBroadcastGroups(BroadcastGroups.NONE);
         host.services().retained().whenChanged(topic -> {});
         network.answerLater(Broadcast.PLUGIN, null);
         giver.thaw(true);
@@ -173,7 +177,17 @@ final class Mesh implements PeerListener {
     }
 
     boolean hasConnectedMembers(String group) {
-        return inventory.hasConnectedMembers(group) || peers().anyMatch(peer -> peer.hasConnectedMembers(group));
+        return inventory.hasConnectedMembers(group) || hasRoomOnPeer(group);
+    }
+
+    @Override
+    public boolean hasRoomOnPeer(String group) {
+        return peers().anyMatch(peer -> peer.hasConnectedMembers(group));
+    }
+
+    @Override
+    public void reportFull(SharedPick member, boolean isFull) {
+        inventory.setFull(member.clientId(), member.filter(), isFull);
     }
 
     /** Nodes with connected members get the messages of a group; the others only while there is no such node. */

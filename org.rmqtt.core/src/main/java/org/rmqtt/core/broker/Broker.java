@@ -370,7 +370,8 @@ public final class Broker implements AutoCloseable {
         return nodeDelivery.backlog();
     }
 
-    NodeDelivery nodeDelivery() {
+    /** The routers of all loops. */
+    public NodeDelivery nodeDelivery() {
         return nodeDelivery;
     }
 

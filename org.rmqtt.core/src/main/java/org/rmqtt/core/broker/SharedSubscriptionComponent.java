@@ -32,8 +32,9 @@ public final class SharedSubscriptionComponent {
         /** The strategy. */
         @AttributeDefinition(
                 name = "Strategy",
-                description = "How a shared subscription group selects the member that receives a message."
-                        + " Connected members are preferred.",
+                description =
+                        "How a shared subscription group selects the member that receives a message."
+                                + " Connected members are preferred. The random, round-robin and local strategies skip members whose queues are full.",
                 options = {
                     @Option(label = "random", value = "random"),
                     @Option(label = "round_robin", value = "round_robin"),

@@ -75,6 +75,9 @@ public interface Forwarder {
     /** A session of this loop is done with a message that another node keeps for its shared group. */
     void settled(Share share);
 
+    /** Tells the other nodes that a member of this loop is full, or has room again. */
+    default void reportFull(SharedPick member, boolean isFull) {}
+
     /** Gives every other node its copy of a message with RETAIN, or the news of its removal. */
     void retain(Message message, long index, Ticket ticket);
 

@@ -26,6 +26,7 @@ import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -384,6 +385,11 @@ public final class LoopDelivery {
     Match find(String topic) {
         openInbox();
         return lookup.look(topic).match();
+    }
+
+    /** The group of a shared filter, or null. Unlike {@link #find}, it may be called while a message is being routed. */
+    SharedGroup group(TopicFilter filter) {
+        return routing.current().group(filter);
     }
 
     Forwarder forwarder() {

@@ -63,4 +63,17 @@ public final class NodeDelivery implements SharedPicker {
         SharedGroup.Member member = override.pick(message, group);
         return member == null ? picker.pick(message, group) : member;
     }
+
+    @Override
+    public SharedGroup.Member pickInsteadOfFull(Message message, SharedGroup group) {
+        SharedGroup.Member member = override.pickInsteadOfFull(message, group);
+        return member == null ? picker.pickInsteadOfFull(message, group) : member;
+    }
+
+    /** Sets the peers of a broadcast cluster, or {@link BroadcastGroups#NONE}; any thread. */
+    public void setBroadcastGroups(BroadcastGroups groups) {
+        for (LoopDelivery each : all) {
+            each.shared().setBroadcastGroups(groups);
+        }
+    }
 }

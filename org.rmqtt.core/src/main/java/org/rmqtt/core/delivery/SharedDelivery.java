@@ -2,6 +2,7 @@ package org.rmqtt.core.delivery;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -11,9 +12,13 @@ import org.rmqtt.core.routing.FilterRoutes;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
+import org.rmqtt.state.InnerIds;
 
 /** Gives each message to one member of each shared group, on whatever node. Confined to its loop. */
 public final class SharedDelivery {
+    /** The members without the queues that stand for the peers of a broadcast cluster. */
+    private static final Predicate<SharedGroup.Member> CLIENTS = member -> !InnerIds.isReserved(member.clientId());
+
     private final LoopDelivery delivery;
     private final SharedPicker picker;
 
@@ -23,9 +28,16 @@ public final class SharedDelivery {
     /** Who was chosen for the next one before it was routed. */
     private List<SharedPick> chosen = List.of();
 
+    private volatile BroadcastGroups broadcast = BroadcastGroups.NONE;
+
     SharedDelivery(LoopDelivery delivery, SharedPicker picker) {
         this.delivery = delivery;
         this.picker = picker;
+    }
+
+    /** Any thread. */
+    void setBroadcastGroups(BroadcastGroups groups) {
+        broadcast = groups;
     }
 
     /** Takes out who was picked for a QoS 2 message since the last call. */
@@ -133,16 +145,14 @@ public final class SharedDelivery {
      * Gives a message to a member of one group, which another node has left the choice of to this one.
      *
      * @param which finds the group by its filter
-     * @param preferred see {@link SharedGroup#preferring}
      * @return false if there is no such group
      */
-    public boolean take(
-            Message message, Predicate<TopicFilter> which, Predicate<SharedGroup.Member> preferred, Ticket waiting) {
+    public boolean take(Message message, Predicate<TopicFilter> which, Ticket waiting) {
         for (FilterRoutes routes : delivery.find(message.topic()).routes) {
             for (SharedGroup group : routes.groups()) {
                 SharedGroup.Member[] members = group.members();
                 if (members.length > 0 && which.test(members[0].filter())) {
-                    return pickAgain(message, group.preferring(preferred), waiting, 0);
+                    return pickAgain(message, group.preferring(CLIENTS), waiting, 0);
                 }
             }
         }
@@ -224,5 +234,56 @@ public final class SharedDelivery {
                 null,
                 0);
         return true;
+    }
+
+    // ---- full members
+
+    /** Tells the other nodes that a member of this loop is full, or has room again. */
+    public void reportFull(SharedPick member, boolean isFull) {
+        delivery.forwarder().reportFull(member, isFull);
+        broadcast.reportFull(member, isFull);
+    }
+
+    /** Picks a member with room for a message that did not fit into a queue; null if there is none, or the strategy forbids it. */
+    public SharedPick pickWithRoom(Message message, TopicFilter filter) {
+        SharedGroup group = delivery.group(filter);
+        if (group == null || message.origin().kind() == Origin.Kind.LASTWILL) {
+            return null;
+        }
+        // the queue for a broadcast peer is never full, so two full nodes would send the message back and forth
+        SharedGroup candidates = broadcast.hasRoomOnPeer(filter.text()) ? group : group.preferring(CLIENTS);
+        for (SharedGroup.Member any : candidates.members()) {
+            // a pick in a full group would only skew the turns
+            if (!any.isFull(delivery.env())) {
+                SharedGroup.Member member = picker.pickInsteadOfFull(message, candidates);
+                return member == null || member.isFull(delivery.env()) ? null : pickOf(member);
+            }
+        }
+        return null;
+    }
+
+    /**
+     * Gives a message to the member from {@link #pickWithRoom}, or to any other if that one has left. Not while a message is being routed.
+     *
+     * @param done told whether the group still had a member, when that member has accepted the message
+     */
+    public void redirect(Message message, TopicFilter filter, SharedPick target, Consumer<Boolean> done) {
+        delivery.catchUp();
+        SharedGroup group = group(message, filter);
+        SharedGroup.Member known = group == null ? null : group.member(target.clientId());
+        SharedGroup.Member member = known != null || group == null ? known : pick(message, group);
+        if (member == null) {
+            done.accept(false);
+            return;
+        }
+        // a new number, because the message may return to a session whose duplicate filter has the old one
+        Message renumbered = message.withNumber(
+                message.qos() == QoS.EXACTLY_ONCE ? MessageNumbers.inOwnRow(message.number()) : delivery.nextNumber());
+        Ticket ticket = Ticket.relayed();
+        ticket.add();
+        ticket.whenDone(() -> done.accept(true));
+        delivery.persistence()
+                .aside(renumbered, ticket::add, ticket::settle, () -> hand(renumbered, member, ticket, 0));
+        ticket.settle();
     }
 }

@@ -7,4 +7,9 @@ import org.rmqtt.core.routing.SharedGroup;
 public interface SharedPicker {
     /** The member, or null if the group has none. */
     SharedGroup.Member pick(Message message, SharedGroup group);
+
+    /** The member for a message that did not fit into a queue; null if it must not go to another member. */
+    default SharedGroup.Member pickInsteadOfFull(Message message, SharedGroup group) {
+        return pick(message, group);
+    }
 }

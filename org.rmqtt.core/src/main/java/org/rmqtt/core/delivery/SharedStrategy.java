@@ -1,17 +1,17 @@
 package org.rmqtt.core.delivery;
 
 import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.routing.SharedGroup.Member;
+import org.rmqtt.core.routing.StickyAssignments;
+import org.rmqtt.state.InnerIds;
+import org.rmqtt.state.Rendezvous;
 
 /**
- * The strategies of RMQTT's shared subscriptions. A member with a connection is preferred to one without; if no member
- * has one, the strategy decides among all, and the message waits in the session of the chosen one.
+ * The strategies of RMQTT's shared subscriptions. A connected member is preferred to an offline one, and the strategies without
+ * affinity prefer a member with room to both. The state of a strategy is in the group, so groups do not affect each other.
  */
 public final class SharedStrategy implements SharedPicker {
     /** How many (group, publisher) pairs {@link Kind#STICKY} remembers by default. */
@@ -21,9 +21,9 @@ public final class SharedStrategy implements SharedPicker {
     public enum Kind {
         /** Any member. */
         RANDOM,
-        /** The next member; one counter for all groups. */
+        /** The next member of the group. */
         ROUND_ROBIN,
-        /** The next member; a counter for each group. */
+        /** The same as {@link #ROUND_ROBIN}. */
         ROUND_ROBIN_PER_GROUP,
         /** The member that the publisher had before, as long as it is there. */
         STICKY,
@@ -49,14 +49,18 @@ public final class SharedStrategy implements SharedPicker {
         }
     }
 
+    // The rank of a member is the sum of its drawbacks. The lowest rank wins.
+    private static final int REMOTE = 1;
+    private static final int OFFLINE = 2;
+    private static final int FULL = 4;
+
+    /** 2^32 divided by the golden ratio, which spreads similar hash codes evenly. */
+    private static final int SPREAD = 0x9E3779B9;
+
     private final Environment env;
     private final Kind kind;
-    private final int stickyCacheSize;
-    private final AtomicInteger counter = new AtomicInteger();
-    private final Map<SharedGroup, AtomicInteger> groupCounters = new ConcurrentHashMap<>();
-    private final Map<StickyKey, String> sticky = new ConcurrentHashMap<>();
-
-    private record StickyKey(String group, String publisher) {}
+    private final boolean avoidsFull;
+    private final StickyAssignments.Limit stickyLimit;
 
     /**
      * A strategy.
@@ -66,7 +70,8 @@ public final class SharedStrategy implements SharedPicker {
     public SharedStrategy(Environment env, Kind kind, int stickyCacheSize) {
         this.env = env;
         this.kind = kind;
-        this.stickyCacheSize = stickyCacheSize;
+        this.avoidsFull = kind != Kind.STICKY && kind != Kind.HASH_CLIENTID && kind != Kind.HASH_TOPIC;
+        this.stickyLimit = new StickyAssignments.Limit(stickyCacheSize);
     }
 
     @Override
@@ -76,61 +81,98 @@ public final class SharedStrategy implements SharedPicker {
             return null;
         }
         return switch (kind) {
-            case RANDOM -> from(members, env.randomInt(members.length));
-            case ROUND_ROBIN -> from(members, counter.getAndIncrement());
-            case ROUND_ROBIN_PER_GROUP -> from(members, groupCounter(group).getAndIncrement());
-            case STICKY -> sticky(message, group, members);
-            case LOCAL -> local(members, counter.getAndIncrement());
-            case HASH_CLIENTID -> from(members, message.origin().clientId().hashCode());
-            case HASH_TOPIC -> from(members, message.topic().hashCode());
+            case RANDOM -> random(members);
+            case ROUND_ROBIN, ROUND_ROBIN_PER_GROUP, LOCAL -> next(group, members);
+            case STICKY -> sticky(message.origin().clientId(), group, members);
+            case HASH_CLIENTID -> hashed(members, message.origin().clientId().hashCode());
+            case HASH_TOPIC -> hashed(members, message.topic().hashCode());
         };
     }
 
-    private AtomicInteger groupCounter(SharedGroup group) {
-        if (groupCounters.size() > stickyCacheSize) {
-            groupCounters.clear();
-        }
-        return groupCounters.computeIfAbsent(group, g -> new AtomicInteger());
+    @Override
+    public Member pickInsteadOfFull(Message message, SharedGroup group) {
+        return avoidsFull ? pick(message, group) : null;
     }
 
-    private Member sticky(Message message, SharedGroup group, Member[] members) {
-        StickyKey key = new StickyKey(group.name(), message.origin().clientId());
-        String last = sticky.get(key);
+    private int rank(Member member) {
+        int rank = member.isOnline() ? 0 : OFFLINE;
+        if (avoidsFull && member.isFull(env)) {
+            rank += FULL;
+        }
+        // in a broadcast cluster, a local queue stands for the members of each peer
+        if (kind == Kind.LOCAL && (member.local() == null || InnerIds.isReserved(member.clientId()))) {
+            rank += REMOTE;
+        }
+        return rank;
+    }
+
+    /** The next of the best members. The cursor moves past the skipped ones, so their turns are spread over all others. */
+    private Member next(SharedGroup group, Member[] members) {
+        int first = Math.floorMod(group.cursor().getAndIncrement(), members.length);
+        int skipped = 0;
+        int best = rank(members[first]);
+        for (int i = 1; best != 0 && i < members.length; i++) {
+            int rank = rank(members[(first + i) % members.length]);
+            if (rank < best) {
+                best = rank;
+                skipped = i;
+            }
+        }
+        if (skipped == 0) {
+            return members[first];
+        }
+        group.cursor().addAndGet(skipped);
+        return members[(first + skipped) % members.length];
+    }
+
+    /** Each of the best members is equally likely. */
+    private Member random(Member[] members) {
+        Member chosen = members[env.randomInt(members.length)];
+        if (rank(chosen) == 0) {
+            return chosen;
+        }
+        int best = Integer.MAX_VALUE;
+        int count = 0;
+        for (Member member : members) {
+            int rank = rank(member);
+            if (rank < best) {
+                best = rank;
+                count = 0;
+            }
+            if (rank == best && env.randomInt(++count) == 0) {
+                chosen = member;
+            }
+        }
+        return chosen;
+    }
+
+    private Member sticky(String publisher, SharedGroup group, Member[] members) {
+        StickyAssignments assignments = group.sticky(stickyLimit);
+        String last = assignments.memberOf(publisher);
         for (Member member : members) {
             if (member.clientId().equals(last) && member.isOnline()) {
                 return member;
             }
         }
-        Member chosen = from(members, counter.getAndIncrement());
-        if (sticky.size() >= stickyCacheSize) {
-            sticky.clear();
-        }
-        sticky.put(key, chosen.clientId());
+        Member chosen = next(group, members);
+        assignments.assign(publisher, chosen.clientId());
         return chosen;
     }
 
-    private static Member local(Member[] members, int start) {
-        int n = members.length;
-        int first = Math.floorMod(start, n);
-        for (int i = 0; i < n; i++) {
-            Member member = members[(first + i) % n];
-            if (member.local() != null && member.isOnline()) {
-                return member;
+    /** The keys of an offline member are spread over the connected ones by rendezvous hashing. No other key moves. */
+    private static Member hashed(Member[] members, int hash) {
+        Member chosen = members[(int) (Integer.toUnsignedLong(hash * SPREAD) * members.length >>> Integer.SIZE)];
+        if (chosen.isOnline()) {
+            return chosen;
+        }
+        long best = Long.MIN_VALUE;
+        for (Member member : members) {
+            long weight = member.isOnline() ? Rendezvous.weight(member.clientId(), hash) : Long.MIN_VALUE;
+            if (weight > best) {
+                best = weight;
+                chosen = member;
             }
         }
-        return from(members, start);
-    }
-
-    /** The first member with a connection at or after a place; the one at the place if none has. */
-    private static Member from(Member[] members, int start) {
-        int n = members.length;
-        int first = Math.floorMod(start, n);
-        for (int i = 0; i < n; i++) {
-            Member member = members[(first + i) % n];
-            if (member.isOnline()) {
-                return member;
-            }
-        }
-        return members[first];
+        return chosen;
     }
 }

@@ -99,7 +99,7 @@ final class ItemIntake {
                 }
             }
             case RETAINED_REPAIR -> hub.items().onRetainedRepair(node, item.getRetainedRepair());
-            case SETTLED -> settled(item.getSettled());
+            case SETTLED -> settled(node, item.getSettled());
             case COPIES -> {
                 more.run();
                 hub.items().onCopies(item.getCopies(), () -> whenSynced(done));
@@ -167,7 +167,8 @@ final class ItemIntake {
         return place != null && place.id() <= index && (member.local() == null || place.term() > index);
     }
 
-    private void settled(SettledProto settled) {
+    private void settled(long node, SettledProto settled) {
+        RoomReports.receive(hub, node, settled);
         if (settled.getLane() >= 0 && settled.getLane() < hub.laneCount()) {
             SessionLoop keeper = hub.loop(settled.getLane());
             lanes.delivery().after(keeper, () -> settled.getKeptList()

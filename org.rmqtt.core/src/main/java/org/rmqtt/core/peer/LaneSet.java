@@ -66,6 +66,7 @@ public final class LaneSet implements Forwarder {
     private final Rerouting rerouting;
     private final KeptPicks kept;
     private final PickReports reports = new PickReports(this);
+    private final RoomReports rooms;
     private final ItemIntake intake;
 
     /** What commands have changed, in their order; the rest of the one that the loop has come to is in the next three. */
@@ -97,6 +98,7 @@ public final class LaneSet implements Forwarder {
         this.tickNanos = hub.env().nanoTime();
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(hub.env(), counters);
+        this.rooms = new RoomReports(this, hub);
         this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
@@ -166,6 +168,11 @@ public final class LaneSet implements Forwarder {
         if (reports.add(share)) {
             loop().schedule(reports::flush, REPORT_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    @Override
+    public void reportFull(SharedPick member, boolean isFull) {
+        rooms.add(member, isFull);
     }
 
     @Override

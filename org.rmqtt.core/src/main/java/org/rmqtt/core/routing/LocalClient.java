@@ -14,6 +14,11 @@ public interface LocalClient extends Recipient {
     /** Whether it has a connection now; any thread, a hint. */
     boolean isOnline();
 
+    /** Whether its queue has no room for a message of a shared group; any thread, a hint. */
+    default boolean isFull() {
+        return false;
+    }
+
     /**
      * Whether the client takes a message from this node; on its loop, right before it is delivered.
      *

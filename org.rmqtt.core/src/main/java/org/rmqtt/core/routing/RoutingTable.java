@@ -136,9 +136,14 @@ public final class RoutingTable implements StateObserver {
 
     /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */
     public SharedGroup.Member member(TopicFilter filter, String clientId) {
-        FilterRoutes routes = tree.get(filter.filter());
-        SharedGroup group = routes == null ? null : routes.group(filter.filter(), filter.group());
+        SharedGroup group = group(filter);
         return group == null ? null : group.member(clientId);
+    }
+
+    /** The group of a shared filter, or null; any thread. */
+    public SharedGroup group(TopicFilter filter) {
+        FilterRoutes routes = tree.get(filter.filter());
+        return routes == null ? null : routes.group(filter.filter(), filter.group());
     }
 
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
@@ -448,7 +453,8 @@ public final class RoutingTable implements StateObserver {
         TopicFilter filter = subscription.filter();
         if (filter.isShared()) {
             routes.groupOrNew(filter.group())
-                    .put(new SharedGroup.Member(client, client.owner().id(), local, filter, subscription.options()));
+                    .put(new SharedGroup.Member(
+                            client, client.owner().id(), local, filter, subscription.options(), new AtomicLong()));
         } else if (local == null) {
             routes.addRemote((RemoteNode) route);
         } else {

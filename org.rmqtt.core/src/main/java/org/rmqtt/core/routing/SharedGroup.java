@@ -1,17 +1,26 @@
 package org.rmqtt.core.routing;
 
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.state.ClientRecord;
 
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {
     private static final Member[] NOBODY = {};
 
+    /** A report of another node that a member is full expires after this time, unless it is renewed. */
+    public static final long FULL_REPORT_SECONDS = 6;
+
     private final String name;
+    private final AtomicInteger cursor = new AtomicInteger();
+    private volatile StickyAssignments sticky;
     private volatile Member[] members = NOBODY;
     private volatile Part part;
 
@@ -29,9 +38,15 @@ public final class SharedGroup {
      * @param local where to deliver if this is that node, else null
      * @param filter the whole filter
      * @param options the options
+     * @param fullUntil for a member of another node: when the report that it is full expires, or 0
      */
     public record Member(
-            ClientRecord client, long nodeId, LocalSubscription local, TopicFilter filter, SubscriptionOptions options)
+            ClientRecord client,
+            long nodeId,
+            LocalSubscription local,
+            TopicFilter filter,
+            SubscriptionOptions options,
+            AtomicLong fullUntil)
             implements SharedSubscriptionStrategy.Member {
         @Override
         public String clientId() {
@@ -47,11 +62,43 @@ public final class SharedGroup {
         public boolean isOnline() {
             return local == null ? client.isOnline() : local.client().isOnline();
         }
+
+        /** Whether its queue has no room, as far as this node knows. */
+        public boolean isFull(Environment env) {
+            if (local != null) {
+                return local.client().isFull();
+            }
+            long until = fullUntil.get();
+            return until != 0 && env.nanoTime() - until < 0;
+        }
+
+        /** Records what the member's node has reported. */
+        public void setFull(boolean isFull, Environment env) {
+            fullUntil.set(isFull ? (env.nanoTime() + TimeUnit.SECONDS.toNanos(FULL_REPORT_SECONDS)) | 1 : 0);
+        }
     }
 
     /** The name of the group. */
     public String name() {
         return name;
+    }
+
+    /** The round-robin position, which all loops of this node share. */
+    public AtomicInteger cursor() {
+        return cursor;
+    }
+
+    /** The state of the {@code sticky} strategy, which counts towards a limit for all groups. */
+    public StickyAssignments sticky(StickyAssignments.Limit limit) {
+        StickyAssignments known = sticky;
+        return known != null && known.countsTowards(limit) ? known : newSticky(limit);
+    }
+
+    private synchronized StickyAssignments newSticky(StickyAssignments.Limit limit) {
+        if (sticky == null || !sticky.countsTowards(limit)) {
+            sticky = limit.newAssignments();
+        }
+        return sticky;
     }
 
     /** The members of now in the order of subscribing; not to be changed. */
@@ -113,14 +160,14 @@ public final class SharedGroup {
         return members.length == 0;
     }
 
-    /** A group of some of the members, which always the same test chooses; this one if it chooses none. */
+    /** A group of some of the members, which always the same test chooses; this one if it chooses none or all. */
     public SharedGroup preferring(Predicate<Member> chosen) {
         Part known = part;
         Member[] now = members;
         if (known == null || known.of != now) {
             SharedGroup some = new SharedGroup(name);
             some.members = Arrays.stream(now).filter(chosen).toArray(Member[]::new);
-            known = new Part(now, some.isEmpty() ? this : some);
+            known = new Part(now, some.isEmpty() || some.members.length == now.length ? this : some);
             part = known;
         }
         return known.group;

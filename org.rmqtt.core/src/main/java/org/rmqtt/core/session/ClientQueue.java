@@ -146,6 +146,9 @@ final class ClientQueue implements Iterable<Queued> {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
             }
+            if (outbound.redirect(entry)) {
+                return false;
+            }
             dropOldest();
         }
         if (!hasMemoryFor(entry)) {

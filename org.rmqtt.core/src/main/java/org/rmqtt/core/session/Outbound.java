@@ -51,6 +51,9 @@ public final class Outbound {
 
     private Revoked revoked;
 
+    /** Null until a message of a shared group has filled the queue. */
+    private volatile SharedOverflow overflow;
+
     /** The topics that the client may receive; null for all. It stays while the client is offline. */
     private Predicate<String> readable;
 
@@ -315,8 +318,33 @@ public final class Outbound {
             updateQuota();
             if (feed != null) {
                 feed.queued(entry.message());
+            } else if (entry.share() != null && line.size() >= maxQueue) {
+                overflow().markFull(entry.share().filter());
             }
         }
+    }
+
+    private SharedOverflow overflow() {
+        overflow = overflow == null ? new SharedOverflow(session) : overflow;
+        return overflow;
+    }
+
+    /** Whether shared groups should skip this session; any thread. */
+    boolean isFull() {
+        return overflow != null && overflow.isFull();
+    }
+
+    /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
+    boolean redirect(Queued entry) {
+        // a recovering session has not applied its duplicate filter yet
+        if (entry.share() == null
+                || feed != null
+                || session.residence().isRecovering()
+                || !overflow().redirect(entry)) {
+            return false;
+        }
+        settle(entry.stored());
+        return true;
     }
 
     /** Charges the present size of the queue to the session's tenant. */
@@ -357,12 +385,18 @@ public final class Outbound {
 
     /** There is no memory for a message. */
     void dropForMemory(Queued entry) {
+        if (redirect(entry)) {
+            return;
+        }
         clientEvents().droppedForMemory(session, entry.message());
         missed(entry);
     }
 
     /** A message does not reach the client. */
     void drop(Queued entry, DropReason reason) {
+        if (reason == DropReason.QUEUE_FULL && redirect(entry)) {
+            return;
+        }
         clientEvents().dropped(session, entry.message(), reason);
         missed(entry);
     }
@@ -404,6 +438,9 @@ public final class Outbound {
         }
         if (connection != null) {
             queue.readAhead();
+        }
+        if (overflow != null) {
+            overflow.drained();
         }
         updateQuota();
     }

@@ -119,6 +119,11 @@ public final class Session implements LocalClient {
     }
 
     @Override
+    public boolean isFull() {
+        return outbound.isFull();
+    }
+
+    @Override
     public boolean takes(long index) {
         return residence.takes(index);
     }

@@ -1,0 +1,120 @@
+package org.rmqtt.core.session;
+
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.delivery.SharedPick;
+import org.rmqtt.core.journal.PendingMessage;
+import org.rmqtt.core.routing.SharedGroup;
+
+/**
+ * Keeps the messages of shared groups away from a session whose queue is full. It marks the session as full, so that all loops and nodes
+ * skip it, and redirects the messages that were already in flight to other members. Confined to the session's loop, except for
+ * {@link #isFull}.
+ */
+final class SharedOverflow {
+    private static final long RENEWAL_SECONDS = SharedGroup.FULL_REPORT_SECONDS / 3;
+
+    private final Session session;
+
+    /** The groups for which the other nodes have been told that the session is full. */
+    private final Set<TopicFilter> reported = new LinkedHashSet<>();
+
+    private volatile boolean isFull;
+    private boolean isRenewalScheduled;
+
+    /** The size at which the queue was full. That is below its limit if memory or the tenant's quota ran out. */
+    private int fullSize;
+
+    SharedOverflow(Session session) {
+        this.session = session;
+    }
+
+    boolean isFull() {
+        return isFull;
+    }
+
+    private LoopDelivery delivery() {
+        return session.context().delivery();
+    }
+
+    /** The queue has no room for another message of a group. */
+    void markFull(TopicFilter group) {
+        isFull = true;
+        fullSize = session.outbound().queued();
+        if (reported.add(group)) {
+            report(group, true);
+        }
+        scheduleRenewal();
+    }
+
+    /** Sends a message that does not fit to another member of its group; false if none has room. */
+    boolean redirect(Queued entry) {
+        TopicFilter group = entry.share().filter();
+        markFull(group);
+        SharedPick target = delivery().shared().pickWithRoom(entry.message(), group);
+        if (target == null) {
+            return false;
+        }
+        // the sender has missed the report, and the target must not return the message
+        report(group, true);
+        // a publisher that is waiting for this session waits for the target instead
+        PendingMessage publisher =
+                entry.stored() == null ? null : delivery().persistence().pending(entry.message());
+        if (publisher != null) {
+            publisher.add();
+        }
+        session.loop().execute(() -> delivery().shared().redirect(entry.message(), group, target, isAccepted -> {
+            if (!isAccepted) {
+                session.context().clientEvents().dropped(session, entry.message(), DropReason.QUEUE_FULL);
+            }
+            SharedCopies.settled(session, entry.share());
+            if (publisher != null) {
+                publisher.done(delivery().persistence().journal());
+            }
+        }));
+        return true;
+    }
+
+    /** Messages may have left the queue. */
+    void drained() {
+        if (isFull
+                && session.outbound().queued()
+                        < Math.min(fullSize, session.outbound().maxQueued())) {
+            clear();
+        }
+    }
+
+    private void clear() {
+        isFull = false;
+        reported.forEach(group -> report(group, false));
+        reported.clear();
+    }
+
+    private void report(TopicFilter group, boolean full) {
+        delivery().shared().reportFull(new SharedPick(group.text(), session.clientId()), full);
+    }
+
+    private void scheduleRenewal() {
+        if (!isRenewalScheduled) {
+            isRenewalScheduled = true;
+            session.loop().schedule(this::renew, RENEWAL_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+
+    /** Other sessions free memory and quota without notice, so a queue below its limit is tried again. */
+    private void renew() {
+        isRenewalScheduled = false;
+        if (session.isEnded()
+                || session.outbound().queued() < session.outbound().maxQueued()) {
+            clear();
+        } else if (isFull) {
+            reported.removeIf(group -> !delivery().has(session, group));
+            reported.forEach(group -> report(group, true));
+            scheduleRenewal();
+        }
+    }
+}

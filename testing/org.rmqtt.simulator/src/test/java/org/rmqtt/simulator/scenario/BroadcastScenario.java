@@ -1,0 +1,111 @@
+package org.rmqtt.simulator.scenario;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.rmqtt.api.cluster.Broadcast;
+import org.rmqtt.api.cluster.PeerListener;
+import org.rmqtt.api.cluster.PeerNetwork;
+import org.rmqtt.core.broadcast.BroadcastNode;
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/** Steps for scenarios on a broadcast cluster. */
+abstract class BroadcastScenario extends ClusterScenario {
+    private static final Broadcast.Terms TERMS =
+            new Broadcast.Terms("test", Duration.ofSeconds(30), false, 8, 100_000, 1L << 30, Duration.ofDays(1));
+
+    private final Map<Long, Port> ports = new TreeMap<>();
+
+    /** Starts a broadcast cluster of three nodes. */
+    final void startBroadcast(long seed) {
+        create(seed, SimCluster.Settings.of(3)).nodes().forEach(SimNode::startStandalone);
+        cluster.start();
+        List<Long> nodes = List.of(1L, 2L, 3L);
+        nodes.forEach(node -> broadcast(node).join(ports.computeIfAbsent(node, Port::new), TERMS));
+        ports.values().forEach(port -> port.peers().forEach(port::reconnect));
+        until("all nodes have met", () -> nodes.stream()
+                .allMatch(node -> broadcast(node).gauges().get("cluster.nodes") == 3));
+    }
+
+    final void leave(long node) {
+        broadcast(node).leave();
+        ports.remove(node);
+    }
+
+    private BroadcastNode broadcast(long node) {
+        return broker(node).broadcast();
+    }
+
+    /** The network of the broadcast plug-in on one node: reliable between the nodes that have not left. */
+    private final class Port implements PeerNetwork {
+        private final long id;
+        private final SimExecutor thread;
+        private PeerListener listener;
+        private Function<Question, CompletionStage<byte[]>> answerer;
+
+        Port(long id) {
+            this.id = id;
+            this.thread = cluster.node(id).process().newThread("network");
+        }
+
+        private boolean deliver(long node, Consumer<Port> arrival) {
+            Port other = ports.get(node);
+            if (other == null || ports.get(id) != this) {
+                return false;
+            }
+            other.thread.execute(() -> arrival.accept(other));
+            return true;
+        }
+
+        @Override
+        public void listen(PeerListener newListener) {
+            listener = newListener;
+        }
+
+        @Override
+        public Collection<Long> peers() {
+            return cluster.nodes().stream()
+                    .map(SimNode::id)
+                    .filter(node -> node != id)
+                    .toList();
+        }
+
+        @Override
+        public boolean send(long node, int lane, byte[] frame) {
+            return deliver(node, other -> other.listener.onFrame(id, lane, frame));
+        }
+
+        @Override
+        public boolean reply(long node, int lane, byte[] frame) {
+            return deliver(node, other -> other.listener.onReply(id, lane, frame));
+        }
+
+        @Override
+        public void reconnect(long node) {
+            deliver(node, other -> thread.execute(() -> listener.onReady(node, 0, true)));
+        }
+
+        @Override
+        public CompletionStage<byte[]> ask(long node, String subject, byte[] question) {
+            CompletableFuture<Port> arrived = new CompletableFuture<>();
+            if (!deliver(node, arrived::complete)) {
+                arrived.completeExceptionally(new IOException("node " + node + " is unreachable"));
+            }
+            return arrived.thenCompose(other -> other.answerer.apply(new Question(id, question)));
+        }
+
+        @Override
+        public void answerLater(String subject, Function<Question, CompletionStage<byte[]>> newAnswerer) {
+            answerer = newAnswerer;
+        }
+    }
+}
