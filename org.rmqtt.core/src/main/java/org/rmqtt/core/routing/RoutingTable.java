@@ -168,6 +168,7 @@ public final class RoutingTable implements StateObserver {
         return full;
     }
 
+
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
     public boolean has(LocalClient client, TopicFilter filter) {
         if (filter.isShared()) {
@@ -478,7 +479,8 @@ public final class RoutingTable implements StateObserver {
         TopicFilter filter = subscription.filter();
         if (filter.isShared()) {
             routes.groupOrNew(filter.group())
-                    .put(new SharedGroup.Member(client, client.owner().id(), local, filter, subscription.options()));
+                    .put(new SharedGroup.Member(
+                            client, client.owner().id(), local, filter, subscription.options(), new AtomicLong()));
         } else if (local == null) {
             routes.addRemote((RemoteNode) route);
         } else {
