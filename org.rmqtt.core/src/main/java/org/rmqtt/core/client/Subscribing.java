@@ -99,6 +99,7 @@ public final class Subscribing {
         SessionServices services = session.context().services();
         Command.Unsubscribe command = new Command.Unsubscribe(
                 services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
+        session.residence().markUnsubscribed();
         services.log().submit(command, reply -> session.loop().execute(() -> then.accept(reply)));
     }
 

@@ -401,6 +401,14 @@ public final class LoopDelivery {
         return routing.current().has(client, filter);
     }
 
+    /** Whether a topic is routed to a client of this loop, shared subscriptions aside. It scans the subscribers of that topic. */
+    public boolean isRouted(String topic, LocalClient client) {
+        assert loop.isInside();
+        List<FilterRoutes> matched = new ArrayList<>();
+        routing.current().match(topic, matched::add);
+        return matched.stream().anyMatch(routes -> routes.local().has(client));
+    }
+
     /** The backpressure for the publisher of the message that was routed last: from other loops, and from the lanes that it took. */
     public Congestion congestion() {
         Congestion lanes = forwarder.takeCongestion();

@@ -34,10 +34,7 @@ public record MovedClient(
      */
     ItemProto follow(Message message, long routedAt) {
         assert wasAt(routedAt);
-        QoS qos = DirectTopics.is(message.topic())
-                        && DirectTopics.client(message.topic()).equals(clientId)
-                ? message.qos()
-                : null;
+        QoS qos = isDirect(message) ? message.qos() : null;
         boolean retain = false;
         List<Integer> ids = new ArrayList<>(1);
         for (Subscription each : subscriptions) {
@@ -65,7 +62,19 @@ public record MovedClient(
                         message, qos.min(message.qos()), retain && message.retain(), QueuedMessages.ids(ids), null));
     }
 
-    /** The same for a message for which the client was picked by a shared subscription, as subscribed. */
+    private boolean isDirect(Message message) {
+        return DirectTopics.is(message.topic())
+                && DirectTopics.client(message.topic()).equals(clientId);
+    }
+
+    /** Whether the topic of a message is still routed to the client, shared subscriptions aside. */
+    boolean isRouted(Message message) {
+        return isDirect(message)
+                || subscriptions.stream()
+                        .anyMatch(each -> !each.isShared() && Topics.matches(each.matched(), message.topic()));
+    }
+
+    /** What goes to the new node for a message for which the client was picked by a shared subscription, as subscribed. */
     ItemProto follow(Message message, String sharedFilter) {
         return subscriptions.stream()
                 .filter(each -> each.text().equals(sharedFilter))

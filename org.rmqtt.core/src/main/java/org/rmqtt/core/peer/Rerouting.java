@@ -60,7 +60,7 @@ final class Rerouting {
     private void follow(MovedClient client, AwaitedMessages.Awaited local) {
         Message message = local.message();
         if (local.only() != null) {
-            follow(client, again(client, local.only()), message, local.ticket());
+            follow(client, again(client, local.only(), message), message, local.ticket());
         } else if (client.wasAt(local.index())) {
             follow(client, client.follow(message, local.index()), message, local.ticket());
         }
@@ -82,7 +82,9 @@ final class Rerouting {
             return client.wasAt(item.index()) ? client.follow(item.message(), item.index()) : null;
         }
         try {
-            return item.only().equals(client.clientId()) ? again(client, ItemProto.parseFrom(item.bytes())) : null;
+            return item.only().equals(client.clientId())
+                    ? again(client, ItemProto.parseFrom(item.bytes()), item.message())
+                    : null;
         } catch (InvalidProtocolBufferException e) {
             throw new IllegalStateException("cannot parse an item written by this node", e);
         }
@@ -90,10 +92,12 @@ final class Rerouting {
 
     /**
      * One that has followed its client before goes on as it came, by whatever subscription that was. One of an earlier stay at the same
-     * node has gone on already: it would double with each move.
+     * node has gone on already: it would double with each move. Nor does one go on whose subscription has ended.
      */
-    private static ItemProto again(MovedClient client, ItemProto only) {
-        return only.getFollow().getClientId().equals(client.clientId()) && only.getIndex() >= client.since()
+    private static ItemProto again(MovedClient client, ItemProto only, Message message) {
+        return only.getFollow().getClientId().equals(client.clientId())
+                        && only.getIndex() >= client.since()
+                        && (QueuedMessages.share(only.getFollow().getEntry()) != null || client.isRouted(message))
                 ? only.toBuilder().setIndex(client.index()).build()
                 : null;
     }

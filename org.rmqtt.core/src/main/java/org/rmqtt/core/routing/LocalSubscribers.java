@@ -31,4 +31,7 @@ public interface LocalSubscribers {
 
     /** Whether a client is among them by a filter text, which may have the prefix of a limited one; on the client's loop. */
     boolean has(LocalClient client, String text);
+
+    /** Whether a client is among them; on the client's loop. */
+    boolean has(LocalClient client);
 }

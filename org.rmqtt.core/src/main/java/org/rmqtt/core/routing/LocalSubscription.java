@@ -114,6 +114,11 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
 
     @Override
     public boolean has(LocalClient someClient, String text) {
-        return client == someClient && slot != GONE && PackedFilter.text(filter).equals(text);
+        return has(someClient) && PackedFilter.text(filter).equals(text);
+    }
+
+    @Override
+    public boolean has(LocalClient someClient) {
+        return client == someClient && slot != GONE;
     }
 }

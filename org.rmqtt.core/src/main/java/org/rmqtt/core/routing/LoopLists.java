@@ -1,6 +1,7 @@
 package org.rmqtt.core.routing;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 
@@ -82,10 +83,19 @@ final class LoopLists implements LocalSubscribers {
 
     @Override
     public boolean has(LocalClient client, String text) {
+        return has(client, subscription -> subscription.has(client, text));
+    }
+
+    @Override
+    public boolean has(LocalClient client) {
+        return has(client, subscription -> subscription.has(client));
+    }
+
+    private boolean has(LocalClient client, Predicate<LocalSubscription> test) {
         LocalSubscription[] slots = slots(client.loop().index());
         for (int i = 0; i < slots.length; i++) {
             LocalSubscription subscription = SubscriberList.at(slots, i);
-            if (subscription != null && subscription.has(client, text)) {
+            if (subscription != null && test.test(subscription)) {
                 return true;
             }
         }

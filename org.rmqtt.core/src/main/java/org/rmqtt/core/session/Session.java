@@ -563,7 +563,11 @@ public final class Session implements LocalClient {
     /** A message that follows the client, because its previous node has not acknowledged it; {@code share} may be null. */
     public void deliverFollowing(Message message, QoS qos, boolean retain, int[] ids, Share share) {
         assert loop().isInside();
-        if (!isEnded() && isNew(message, share, true)) {
+        // a sender that lags behind the log has matched the subscriptions as of the move [MQTT-3.10.4-2]
+        boolean isUnsubscribed = share == null
+                && residence.hasUnsubscribed()
+                && !context.delivery().isRouted(message.topic(), this);
+        if (!isEnded() && !isUnsubscribed && isNew(message, share, true)) {
             outbound.accept(message, qos, retain, ids, null, share);
         }
     }

@@ -14,6 +14,7 @@ public final class SessionResidence {
     private volatile long ownedFrom;
 
     private volatile boolean isReplaced;
+    private boolean hasUnsubscribed;
 
     /** Null unless somebody waits for the end of the recovery. */
     private List<Runnable> waiters;
@@ -76,6 +77,15 @@ public final class SessionResidence {
     /** Whether the client's record and inbox in the shared state belong to a newer session; any thread. */
     public boolean isReplaced() {
         return isReplaced;
+    }
+
+    /** The client is giving up a subscription that it may have had when it came to this node. */
+    public void markUnsubscribed() {
+        hasUnsubscribed = true;
+    }
+
+    boolean hasUnsubscribed() {
+        return hasUnsubscribed;
     }
 
     /** The node is alone again, and log indexes mean something else; any thread. */
