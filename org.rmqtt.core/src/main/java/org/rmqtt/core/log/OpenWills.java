@@ -76,7 +76,8 @@ public final class OpenWills {
         caller.goOn();
     }
 
-    private boolean isOwed(String clientId, long index) {
+    /** Whether a will is pending that a client has left up to an index. */
+    public boolean isOwed(String clientId, long index) {
         long next = Obligation.firstId(index + 1);
         return Arrays.stream(owed.getOrDefault(clientId, NONE)).anyMatch(id -> id < next);
     }

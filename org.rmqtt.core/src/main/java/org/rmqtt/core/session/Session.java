@@ -57,6 +57,8 @@ public final class Session implements LocalClient {
     private long commandNumber;
     private int subscriptions;
     private volatile Leaving leaving;
+    /** Null unless a connection has taken the session over while a will was pending. */
+    private DiscardedWills discardedWills;
 
     private ClientInfo client;
     private ClientInfo localClient;
@@ -591,8 +593,21 @@ public final class Session implements LocalClient {
         if (connection != null) {
             letGo().loseSession(ReasonCode.SESSION_TAKEN_OVER, "another connection uses the client id");
         }
+        if (!context.services().wills().isOwed(clientId, newEpoch)) {
+            discardedWills = null;
+        } else if (newEpoch != epoch && hasDiscardedWill(epoch)) {
+            discardedWills = discardedWills == null ? new DiscardedWills() : discardedWills;
+            discardedWills.add(epoch);
+        }
         epoch = newEpoch;
         commandNumber = 0;
+    }
+
+    /** Whether the connection of an epoch is known to have ended without a will. */
+    boolean hasDiscardedWill(long itsEpoch) {
+        return itsEpoch == epoch
+                ? leaving != null && !leaving.sendWill()
+                : discardedWills != null && discardedWills.contains(itsEpoch);
     }
 
     /** A client is connected to the session; what its CONNECT says is kept for operators. */

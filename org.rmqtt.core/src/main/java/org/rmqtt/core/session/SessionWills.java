@@ -87,15 +87,11 @@ public final class SessionWills implements WillPublisher {
 
     /** Ends the connection if it still stands, since nothing of it may come after its will [MQTT-3.14.4-3]. */
     private boolean isDiscarded(Obligation will) {
-        if (session.epoch() != will.epoch()) {
-            return false;
-        }
-        if (session.isOnline()) {
+        if (session.epoch() == will.epoch() && session.isOnline()) {
             session.disconnect("another connection uses the client id");
             return false;
         }
-        Session.Leaving leaving = session.leaving();
-        return leaving != null && !leaving.sendWill();
+        return session.hasDiscardedWill(will.epoch());
     }
 
     private Message message(Obligation obligation, String topic, ClientInfo client) {
