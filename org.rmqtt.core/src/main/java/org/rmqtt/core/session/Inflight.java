@@ -25,6 +25,8 @@ final class Inflight {
     boolean isReleasing;
     /** Whether its first transmission waits for a commit. */
     boolean isReserved;
+    /** Whether it was reserved, and has not been sent on any connection. */
+    boolean isUnsent;
 
     InflightState state = InflightState.SENT;
     long sentNanos;

@@ -135,10 +135,7 @@ public final class InflightMessages {
                 && !session().inbox().isCommitted();
     }
 
-    /**
-     * Puts a QoS 2 message in flight, where nothing drops it, and sends it after the next commit. It goes out as a retransmission, like
-     * one that recovery has found in flight.
-     */
+    /** Puts a QoS 2 message in flight, where nothing drops it, and sends it after the next commit. */
     void reserve(Inflight inflight) {
         assert isStarved() && resend == null;
         commitWaits = 0;
@@ -147,6 +144,7 @@ public final class InflightMessages {
         outbound.memory().sent(inflight);
         resend = new ArrayDeque<>(List.of(inflight));
         inflight.isReserved = true;
+        inflight.isUnsent = true;
         session().inbox().whenCommitted(() -> {
             inflight.isReserved = false;
             outbound.drain();
@@ -257,6 +255,10 @@ public final class InflightMessages {
 
     /** False if the message is too large for the client, or withheld, which null stands for. */
     private boolean repeat(Inflight inflight, Message shown) {
+        // [MQTT-4.3.3-2]; only a delivery that has begun may continue after the message has expired
+        boolean dup = !inflight.isUnsent
+                || inflight.message.isExpired(session().context().env().currentTimeMillis());
+        inflight.isUnsent = false;
         return shown != null
                 && outbound.connection()
                         .publish(
@@ -264,7 +266,7 @@ public final class InflightMessages {
                                 null,
                                 inflight.qos,
                                 inflight.retain,
-                                true,
+                                dup,
                                 inflight.packetId,
                                 inflight.subscriptionIds);
     }

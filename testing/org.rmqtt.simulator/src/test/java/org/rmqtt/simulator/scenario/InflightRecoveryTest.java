@@ -77,6 +77,26 @@ class InflightRecoveryTest extends ClusterScenario {
         failOverAfterExpiry();
     }
 
+    /** With some seeds, the message behind the expiring ones is the one that is reserved. */
+    @Seeded
+    void aReservedMessageIsFirstSentWithoutDup(long seed) {
+        start(seed);
+        subscriber.disconnect();
+        settle();
+        for (int i = 0; i < 60; i++) {
+            publisher.publish(new Published("t", "m" + i, QoS.EXACTLY_ONCE, false, 0, EXPIRY_SECONDS));
+            cluster.scheduler().runFor(15);
+        }
+        publisher.publish("t", "lasting", QoS.EXACTLY_ONCE);
+        cluster.scheduler().runFor(4200);
+        cluster.nodes().forEach(node -> node.disk().setSlow(600));
+        connect(subscriber, 1);
+
+        until("the last message arrives", () -> subscriber.hasReceived("lasting"));
+        assertThat(subscriber.deliveries())
+                .noneMatch(each -> each.dup() && each.text().equals("lasting"));
+    }
+
     @Seeded
     void theQueueExpiresFasterThanItsDropsAreCommitted(long seed) {
         start(seed);
