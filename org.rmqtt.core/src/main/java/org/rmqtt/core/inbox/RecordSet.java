@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.function.LongConsumer;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.JournalAttachment;
@@ -429,6 +430,31 @@ public final class RecordSet {
                 journal.reportIncompleteReplica();
             }
         }
+    }
+
+    /**
+     * The same for the set of a primary. If the server behind the journal has lost the records, the followers may have lost all of theirs,
+     * and a failover would lose the messages in memory too. The primary then stays, and drops the {@linkplain #takeLost lost records}.
+     */
+    public void attachAsPrimary() {
+        if (attach() != null && !journal.isOfferedAgain()) {
+            attachAsSource();
+        }
+    }
+
+    /** The numbers of the records that were lost with a journal, unless that has been reported as damage; each is returned once. */
+    long[] takeLost() {
+        if (!hasLostRecords || journal != node.current()) {
+            return NO_NUMBERS;
+        }
+        hasLostRecords = false;
+        LongStream.Builder lost = LongStream.builder();
+        table.forEach(record -> {
+            if (record.kind() == RecordKind.ENTRY && !record.isAvailableEntry()) {
+                lost.add(record.number());
+            }
+        });
+        return lost.build().toArray();
     }
 
     /**

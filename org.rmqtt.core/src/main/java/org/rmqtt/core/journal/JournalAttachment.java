@@ -15,6 +15,7 @@ import org.rmqtt.api.journal.JournalRecord;
  */
 public final class JournalAttachment implements Journal {
     private final Journal journal;
+    private final boolean isOfferedAgain;
     private final PayloadStore payloads;
     private final LongAdder records = new LongAdder();
     private final AtomicLong incompleteReplicas = new AtomicLong();
@@ -31,8 +32,19 @@ public final class JournalAttachment implements Journal {
 
     /** A new identity for the journal. */
     public JournalAttachment(Journal journal) {
+        this(journal, false);
+    }
+
+    /** The same for a journal that may be {@linkplain #isOfferedAgain offered again}. */
+    public JournalAttachment(Journal journal, boolean isOfferedAgain) {
         this.journal = journal;
+        this.isOfferedAgain = isOfferedAgain;
         this.payloads = new PayloadStore(journal);
+    }
+
+    /** Whether the previous attachment had the same journal. Its server has then lost data, perhaps that of other nodes too. */
+    public boolean isOfferedAgain() {
+        return isOfferedAgain;
     }
 
     /** The messages that several inboxes share. */

@@ -2,6 +2,7 @@ package org.rmqtt.core.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
+import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -40,8 +41,8 @@ public final class JournalBinding {
     private volatile boolean isRecovering;
     private JournalAttachment current;
 
-    /** Whether a journal has gone, so that it may come back. */
-    private boolean hasLeft;
+    /** The journal that has gone last, or null if none has. The reference must not hold the class loader of a stopped plug-in. */
+    private WeakReference<Journal> left;
 
     /** A keeper of these parts, which are brought back in this order; the passage is closed while they end. */
     public JournalBinding(Environment env, List<PersistentPart> parts, Passage passage) {
@@ -59,9 +60,9 @@ public final class JournalBinding {
     public synchronized void use(Journal offered) throws IOException {
         isRecovering = true;
         try {
-            JournalAttachment journal = new JournalAttachment(offered);
+            JournalAttachment journal = new JournalAttachment(offered, left != null && left.get() == offered);
             parts.forEach(part -> part.beginScan(journal));
-            long[] outdated = hasLeft ? scanUnlessOwn(journal) : scan(journal);
+            long[] outdated = left != null ? scanUnlessOwn(journal) : scan(journal);
             long recovered = outdated == null ? journal.records() : 0;
             try {
                 if (outdated == null) {
@@ -202,7 +203,7 @@ public final class JournalBinding {
     public synchronized void leave(Journal journal) {
         if (current != null && current.wraps(journal)) {
             current = null;
-            hasLeft = true;
+            left = new WeakReference<>(journal);
             env.await(passage.close(), PASSAGE_MILLIS);
             try {
                 for (int i = parts.size() - 1; i >= 0; i--) {

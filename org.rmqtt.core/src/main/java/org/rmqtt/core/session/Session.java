@@ -173,7 +173,7 @@ public final class Session implements LocalClient {
         }
         long number = journal.node().sessionOf(clientId, epoch);
         if (replicas != null) {
-            inbox.log().records().attachAsSource();
+            inbox.log().records().attachAsPrimary();
             replicas.journalChanged();
         } else if (number != SessionNumbers.NOT_KEPT && inbox.isPersistent()) {
             inbox.log().records().assign(Owner.ofSession(number));

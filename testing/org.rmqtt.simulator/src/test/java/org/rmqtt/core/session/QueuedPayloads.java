@@ -29,6 +29,11 @@ public final class QueuedPayloads {
         return taken;
     }
 
+    /** How many queued messages are in memory. */
+    public static int inMemory(Session session) {
+        return session.outbound().queue().inMemory();
+    }
+
     /** The packet identifier of the session's next message; on the session's loop. */
     public static int nextPacketId(Session session) {
         return session.outbound().inflightMessages().nextPacketId();
