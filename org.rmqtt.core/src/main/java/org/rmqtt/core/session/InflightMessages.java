@@ -255,7 +255,7 @@ public final class InflightMessages {
 
     /** False if the message is too large for the client, or withheld, which null stands for. */
     private boolean repeat(Inflight inflight, Message shown) {
-        // [MQTT-4.3.3-2]; only a delivery that has begun may continue after the message has expired
+        // [MQTT5-4.3.3-2]; only a delivery that has begun may continue after the message has expired
         boolean dup = !inflight.isUnsent
                 || inflight.message.isExpired(session().context().env().currentTimeMillis());
         inflight.isUnsent = false;

@@ -567,7 +567,7 @@ public final class Session implements LocalClient {
         assert loop().isInside();
         // a sender that lags behind the log has matched the subscriptions as of the move [MQTT-3.10.4-2]
         boolean isUnsubscribed = share == null
-                && residence.hasUnsubscribed()
+                && residence.mayLackSubscriptions()
                 && !context.delivery().isRouted(message.topic(), this);
         if (!isEnded() && !isUnsubscribed && isNew(message, share, true)) {
             outbound.accept(message, qos, retain, ids, null, share);

@@ -84,8 +84,9 @@ public final class SessionResidence {
         hasUnsubscribed = true;
     }
 
-    boolean hasUnsubscribed() {
-        return hasUnsubscribed;
+    /** Whether it may lack a subscription with which the client came to this node. One that began here has replaced that session. */
+    boolean mayLackSubscriptions() {
+        return hasUnsubscribed || ownedFrom == 0;
     }
 
     /** The node is alone again, and log indexes mean something else; any thread. */
