@@ -107,7 +107,7 @@ final class NodeRuntime implements BrokerRuntime {
                 accepted.origin().kind() == Origin.Kind.ADMIN ? broker.hooks().addressed(accepted) : accepted;
         if (delayed == null
                 && message.qos() != QoS.AT_MOST_ONCE
-                && broker.routing().full().rejects(message.topic())) {
+                && context.delivery().isRejected(message.topic())) {
             done.completeExceptionally(new IllegalStateException("a queue for this topic is full"));
             return;
         }

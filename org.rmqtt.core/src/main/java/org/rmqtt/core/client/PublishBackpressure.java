@@ -67,7 +67,7 @@ final class PublishBackpressure {
             if (!client.isOpen()) {
                 return;
             }
-            if (client.context().delivery().routing().full().rejects(topic)) {
+            if (client.context().delivery().isRejected(topic)) {
                 awaitQueue(client, topic, then);
             } else {
                 client.release(Hold.FULL_QUEUE);

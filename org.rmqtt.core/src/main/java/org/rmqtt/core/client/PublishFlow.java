@@ -349,8 +349,7 @@ final class PublishFlow {
     }
 
     private boolean isRejected(Message message) {
-        return message.qos() != QoS.AT_MOST_ONCE
-                && context.delivery().routing().full().rejects(message.topic());
+        return message.qos() != QoS.AT_MOST_ONCE && context.delivery().isRejected(message.topic());
     }
 
     /** Refuses a message that cannot be retained if its publisher can be told, and pauses a publisher that outruns the journal. */

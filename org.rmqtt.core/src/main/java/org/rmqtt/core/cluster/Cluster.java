@@ -591,6 +591,11 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         return membership.isInCluster();
     }
 
+    /** Whether this node is no longer a member, but its commands may still go to the cluster's log; any thread. */
+    public boolean isLeaving() {
+        return membership.isLeaving();
+    }
+
     /** Whether this node waits for its cluster, or is joining it; any thread. */
     public boolean isJoining() {
         Membership now = membership;

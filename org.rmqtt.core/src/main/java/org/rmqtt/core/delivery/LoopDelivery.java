@@ -22,6 +22,7 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.routing.FilterRoutes;
+import org.rmqtt.core.routing.FullSessions;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
@@ -394,6 +395,12 @@ public final class LoopDelivery {
 
     Forwarder forwarder() {
         return forwarder;
+    }
+
+    /** Whether a message of a topic would go to a session that is full and rejects publishers. */
+    public boolean isRejected(String topic) {
+        FullSessions full = routing.current().full();
+        return !full.isEmpty() && full.rejects(topic, shared.picker().avoidsFull());
     }
 
     /** The routing table in use; any thread. */

@@ -65,6 +65,11 @@ public final class NodeDelivery implements SharedPicker {
     }
 
     @Override
+    public boolean avoidsFull() {
+        return picker.avoidsFull();
+    }
+
+    @Override
     public SharedGroup.Member pickInsteadOfFull(Message message, SharedGroup group) {
         SharedGroup.Member member = override.pickInsteadOfFull(message, group);
         return member == null ? picker.pickInsteadOfFull(message, group) : member;

@@ -238,6 +238,10 @@ public final class SharedDelivery {
 
     // ---- full members
 
+    SharedPicker picker() {
+        return picker;
+    }
+
     /** Tells the other nodes that a member of this loop is full, or has room again. */
     public void reportFull(SharedPick member, boolean isFull) {
         delivery.forwarder().reportFull(member, isFull);

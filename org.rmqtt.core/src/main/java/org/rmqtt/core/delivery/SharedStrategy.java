@@ -90,6 +90,11 @@ public final class SharedStrategy implements SharedPicker {
     }
 
     @Override
+    public boolean avoidsFull() {
+        return avoidsFull;
+    }
+
+    @Override
     public Member pickInsteadOfFull(Message message, SharedGroup group) {
         return avoidsFull ? pick(message, group) : null;
     }

@@ -257,11 +257,13 @@ public final class Feeds {
                         feeds.stream().flatMap(NodeFeed::seats), ending.stream().map(Retiring::seat))
                 .toList();
         boolean isMember = cluster.isMember();
+        // as a node that is alone, it would unsubscribe the common queues, which the other nodes still fill
+        boolean isLeaving = cluster.isLeaving();
         cluster.read(state -> Sight.of(state, self, seats))
                 .whenCompleteAsync(
                         (sight, failure) -> {
                             isLooking = false;
-                            if (sight != null && isMember == cluster.isMember()) {
+                            if (sight != null && !isLeaving && isMember == cluster.isMember()) {
                                 act(sight, isMember, feeds, ending);
                             }
                             if (isPoked) {

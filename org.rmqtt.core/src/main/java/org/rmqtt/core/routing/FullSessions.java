@@ -46,8 +46,17 @@ public final class FullSessions {
         return clients;
     }
 
-    /** Whether a message would go to a full session. A shared group counts only if all its members are full. */
-    public boolean rejects(String topic) {
+    /** Whether no session is full. */
+    public boolean isEmpty() {
+        return index == null;
+    }
+
+    /**
+     * Whether a message would go to a full session.
+     *
+     * @param avoidsFull whether shared groups skip full members, and so count only if all are full
+     */
+    public boolean rejects(String topic, boolean avoidsFull) {
         FilterIndex<Subscribers> filters = index;
         if (filters == null) {
             return false;
@@ -58,15 +67,16 @@ public final class FullSessions {
         List<Subscribers> matched = new ArrayList<>();
         filters.match(topic, matched::add);
         return matched.stream()
-                .anyMatch(each ->
-                        !each.plain.isEmpty() || each.shared.values().stream().anyMatch(this::isFullGroup));
+                .anyMatch(each -> !each.plain.isEmpty()
+                        || each.shared.values().stream().anyMatch(filter -> isFullGroup(filter, avoidsFull)));
     }
 
-    private boolean isFullGroup(TopicFilter filter) {
+    private boolean isFullGroup(TopicFilter filter, boolean avoidsFull) {
         SharedGroup group = groups.apply(filter);
         return group != null
                 && !group.readsQueue()
-                && Arrays.stream(group.members()).allMatch(member -> clients.contains(member.clientId()));
+                && (!avoidsFull
+                        || Arrays.stream(group.members()).allMatch(member -> clients.contains(member.clientId())));
     }
 
     /** A subscription is new, or has other options. */

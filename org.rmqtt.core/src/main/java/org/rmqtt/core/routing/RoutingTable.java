@@ -168,7 +168,6 @@ public final class RoutingTable implements StateObserver {
         return full;
     }
 
-
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
     public boolean has(LocalClient client, TopicFilter filter) {
         if (filter.isShared()) {

@@ -9,7 +9,6 @@ import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
 import org.rmqtt.api.queue.WorkQueues;
-
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;

@@ -145,8 +145,8 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
-        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow()) >= outbound.maxQueued()
-                && (entry.qos() == QoS.AT_MOST_ONCE || !outbound.rejectsWhenFull())) {
+        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow())
+                >= outbound.maxQueued()) {
             if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
@@ -154,7 +154,9 @@ final class ClientQueue implements Iterable<Queued> {
             if (outbound.redirect(entry)) {
                 return false;
             }
-            dropOldest();
+            if (!outbound.rejectsWhenFull()) {
+                dropOldest();
+            }
         }
         if (!hasMemoryFor(entry)) {
             outbound.dropForMemory(entry);

@@ -43,6 +43,9 @@ public final class Outbound {
     /** Null for a client. */
     private final FeedQueue feed;
 
+    /** A mailbox queues nothing. */
+    private final boolean isMailbox;
+
     /** Null outside the tenants. */
     private final QueueQuota quota;
 
@@ -86,6 +89,7 @@ public final class Outbound {
         this.memory = new SessionMemory(session);
         long node = InnerIds.nodeOfFeed(session.clientId());
         this.feed = node < 0 ? null : new FeedQueue(this, node);
+        this.isMailbox = InnerIds.isMailbox(session.clientId());
         this.quota = session.tenant() == null ? null : new QueueQuota(session, session.tenant());
         this.held = session.residence().isRecovering() ? new HeldMessages(this, true) : null;
     }
@@ -211,8 +215,10 @@ public final class Outbound {
             if (write(message, qos, retain, subscriptionIds, frames, share, kept)) {
                 counters().delivered(message.createdMillis());
             }
-        } else if (connection instanceof MessageSink sink) {
-            sink.accept(message);
+        } else if (isMailbox) {
+            if (connection instanceof MessageSink sink) {
+                sink.accept(message);
+            }
         } else {
             enqueue(held == null ? queue : held.live, new Queued(message, qos, retain, subscriptionIds, share, kept));
             if (queue.size() == 1) {

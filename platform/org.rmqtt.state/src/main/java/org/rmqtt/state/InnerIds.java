@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 /** The client ids of what plug-ins connect from inside. Those of feeds are stored, so their form stays. */
 public final class InnerIds {
     private static final String INNER = "$rmqtt/";
+    private static final String MAILBOX = INNER + "mailbox/";
     private static final String FEED = INNER + "feed/";
     private static final Pattern OF_FEED = Pattern.compile(Pattern.quote(FEED) + "(\\d{1,10})/(.+)", Pattern.DOTALL);
 
@@ -55,7 +56,12 @@ public final class InnerIds {
 
     /** That of a node's mailbox. */
     public static String mailbox(long node, String name) {
-        return INNER + "mailbox/" + node + "/" + name;
+        return MAILBOX + node + "/" + name;
+    }
+
+    /** Whether it is that of a mailbox. */
+    public static boolean isMailbox(String clientId) {
+        return clientId.startsWith(MAILBOX);
     }
 
     /** That of a publisher. */

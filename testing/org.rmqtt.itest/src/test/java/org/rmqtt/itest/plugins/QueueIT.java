@@ -172,6 +172,22 @@ class QueueIT {
     }
 
     @Test
+    void aSharedGroupRefusesPublishersWhenAllItsMembersAreFull() throws IOException {
+        for (String id : List.of("one", "other")) {
+            Peer member = Peer.of(5, id).resume().connect(broker.port());
+            member.subscribe("$share/g/group", 1);
+            member.disconnect();
+        }
+
+        try (Peer publisher = connect(5, "grouped")) {
+            for (int i = 0; i < 4; i++) {
+                assertThat(publisher.publish("group", 1, "m")).isZero();
+            }
+            assertThat(publisher.publish("group", 1, "m")).isEqualTo(QUOTA_EXCEEDED);
+        }
+    }
+
+    @Test
     void aFullBridgeRefusesPublishers() throws IOException {
         try (Peer publisher = connect(5, "bridged")) {
             assertThat(List.of(

@@ -101,6 +101,34 @@ class ClusterFeedTest extends ClusterScenario {
     }
 
     @Seeded
+    void noMessageIsMissedWhileTheReadingNodeLeavesSlowly(long seed) {
+        create(seed, SimCluster.Settings.of(3)).start();
+        openPaused(1, FeedSettings.of("f", "t"));
+        Feed next = openPaused(2, FeedSettings.of("f", "t"));
+        SimClient publisher = persistent("publisher", 3);
+        // the node waits for this client's acknowledgements
+        SimClient deaf = persistent("deaf", 1);
+        subscribe(deaf, "t", QoS.AT_LEAST_ONCE);
+        deaf.turnDeaf();
+        List<String> texts = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+
+        for (String text : texts) {
+            publisher.publish("t", text, QoS.AT_LEAST_ONCE);
+            cluster.scheduler().runFor(20);
+            if (text.equals("5")) {
+                cluster.node(1).stopPlugin(true);
+            }
+        }
+
+        next.setPaused(false);
+        List<String> read = new ArrayList<>();
+        while (!read.contains("99")) {
+            nextBatch().messages().forEach(message -> read.add(SimClient.text(message.payload())));
+        }
+        assertThat(read).containsAll(texts);
+    }
+
+    @Seeded
     void aQueueHasAStableClientId(long seed) {
         create(seed, SimCluster.Settings.of(3)).start();
         openPaused(2, FeedSettings.of("a/b", "t"));
