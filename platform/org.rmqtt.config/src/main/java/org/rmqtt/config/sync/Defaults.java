@@ -53,7 +53,9 @@ final class Defaults {
     }
 
     private static Object of(ObjectClassDefinition definition, String property) {
-        for (AttributeDefinition attribute : definition.getAttributeDefinitions(ObjectClassDefinition.ALL)) {
+        AttributeDefinition[] attributes = definition.getAttributeDefinitions(ObjectClassDefinition.ALL);
+        // null for a plug-in that has only tables
+        for (AttributeDefinition attribute : attributes == null ? new AttributeDefinition[0] : attributes) {
             if (attribute.getID().equals(property)) {
                 String[] values = attribute.getDefaultValue();
                 if (attribute.getCardinality() != 0) {

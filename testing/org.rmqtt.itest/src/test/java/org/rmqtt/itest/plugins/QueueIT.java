@@ -59,6 +59,7 @@ class QueueIT {
                         "rmqtt-bridge-egress-mqtt",
                         """
                         [[bridges]]
+                        enable = true
                         name = "down"
                         server = "127.0.0.1:%d"
                         queue.max_messages = 2
@@ -92,6 +93,7 @@ class QueueIT {
     @BeforeAll
     static void start() throws IOException {
         broker = start(QUEUES);
+        assertThat(broker.output()).doesNotContain(" ERROR ");
     }
 
     @AfterAll

@@ -101,31 +101,19 @@ class ClusterFeedTest extends ClusterScenario {
     }
 
     @Seeded
-    void noMessageIsMissedWhileTheReadingNodeLeavesSlowly(long seed) {
+    void aNodeThatIsLeavingLeavesTheQueueSubscribed(long seed) {
         create(seed, SimCluster.Settings.of(3)).start();
         openPaused(1, FeedSettings.of("f", "t"));
-        Feed next = openPaused(2, FeedSettings.of("f", "t"));
-        SimClient publisher = persistent("publisher", 3);
-        // the node waits for this client's acknowledgements
-        SimClient deaf = persistent("deaf", 1);
-        subscribe(deaf, "t", QoS.AT_LEAST_ONCE);
-        deaf.turnDeaf();
-        List<String> texts = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+        // it is going to wait for a replica of a new session, while it still reaches the log
+        cluster.network().cutLanes(1, 2);
+        cluster.network().cutLanes(1, 3);
+        persistent("new", 1);
 
-        for (String text : texts) {
-            publisher.publish("t", text, QoS.AT_LEAST_ONCE);
-            cluster.scheduler().runFor(20);
-            if (text.equals("5")) {
-                cluster.node(1).stopPlugin(true);
-            }
-        }
+        cluster.node(1).stopPlugin();
+        settle();
 
-        next.setPaused(false);
-        List<String> read = new ArrayList<>();
-        while (!read.contains("99")) {
-            nextBatch().messages().forEach(message -> read.add(SimClient.text(message.payload())));
-        }
-        assertThat(read).containsAll(texts);
+        assertThat(broker(1).cluster().isLeaving()).isTrue();
+        assertThat(await(runtime(2).subscriptions("$rmqtt/feed/0/f"))).hasSize(1);
     }
 
     @Seeded
