@@ -69,7 +69,8 @@ final class Subscriptions {
 
     private void renew(RouteView route, QueueDefinition queue) {
         BrokerRuntime runtime = host.runtime();
-        runtime.subscribe(route.clientId(), QueueDefinition.PREFIX + queue.name(), QoS.AT_LEAST_ONCE)
+        // not as $queue/NAME, since the interceptor is not registered while the plug-in starts or stops
+        runtime.subscribe(route.clientId(), queue.rewrittenFilter(), QoS.AT_LEAST_ONCE)
                 .thenAccept(code -> {
                     if (!code.isError() || code == ReasonCode.NOT_AUTHORIZED) {
                         runtime.unsubscribe(route.clientId(), route.text());

@@ -101,19 +101,17 @@ class ClusterFeedTest extends ClusterScenario {
     }
 
     @Seeded
-    void aNodeThatIsLeavingLeavesTheQueueSubscribed(long seed) {
+    void aNodeThatIsLeavingDoesNotReplaceTheCommonQueueWithItsOwn(long seed) {
         create(seed, SimCluster.Settings.of(3)).start();
         openPaused(1, FeedSettings.of("f", "t"));
-        // it is going to wait for a replica of a new session, while it still reaches the log
-        cluster.network().cutLanes(1, 2);
-        cluster.network().cutLanes(1, 3);
-        persistent("new", 1);
+        // its first step waits for the applier, while its commands still reach the log
+        cluster.node(1).applier().setStalled(true);
 
         cluster.node(1).stopPlugin();
         settle();
 
         assertThat(broker(1).cluster().isLeaving()).isTrue();
-        assertThat(await(runtime(2).subscriptions("$rmqtt/feed/0/f"))).hasSize(1);
+        assertThat(await(runtime(2).owner("$rmqtt/feed/1/f"))).isZero();
     }
 
     @Seeded

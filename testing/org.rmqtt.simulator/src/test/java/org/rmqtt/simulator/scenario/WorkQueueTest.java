@@ -197,6 +197,18 @@ class WorkQueueTest extends ClusterScenario {
     }
 
     @Test
+    void aClientThatSubscribedBeforeTheQueueExistedBecomesItsConsumer() {
+        start(1, Map.of());
+        Worker early = new Worker(1, "$queue/jobs", 16, text -> true);
+
+        queues.configure(properties());
+        settle();
+        publish("q/a", 0, 1);
+
+        expect(early.client, "m0");
+    }
+
+    @Test
     void aKeyThatIsHeldDelaysNoOtherKey() {
         start(1, properties("order_by", "topic"));
         publish("q/held", 0, 500);
