@@ -3,6 +3,8 @@ package org.rmqtt.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import org.rmqtt.simulator.kernel.SimExecutor;
+import org.rmqtt.state.Command;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -105,13 +107,18 @@ class ClusterFeedTest extends ClusterScenario {
         create(seed, SimCluster.Settings.of(3)).start();
         openPaused(1, FeedSettings.of("f", "t"));
         // its first step waits for the applier, while its commands still reach the log
-        cluster.node(1).applier().setStalled(true);
+        SimExecutor applier = cluster.node(1).applier();
+        applier.setStalled(true);
+        cluster.scheduler().afterMillis(600, () -> applier.setStalled(false));
+        List<Command> committed = new ArrayList<>();
+        cluster.log().onCommit(committed::add);
 
         cluster.node(1).stopPlugin();
         settle();
 
-        assertThat(broker(1).cluster().isLeaving()).isTrue();
-        assertThat(await(runtime(2).owner("$rmqtt/feed/1/f"))).isZero();
+        assertThat(committed)
+                .hasAtLeastOneElementOfType(Command.NodeLeft.class)
+                .doesNotHaveAnyElementsOfTypes(Command.Claim.class, Command.Unsubscribe.class);
     }
 
     @Seeded
