@@ -32,8 +32,19 @@ public interface MessageStore {
     /** A message has been routed, whether anybody subscribes to it or not. */
     void routed(Message message, long moment);
 
+    /** The same, with the filters of the shared groups to which the message was routed, as their members have subscribed. */
+    default void routed(Message message, long moment, List<String> groups) {
+        routed(message, moment);
+    }
+
     /**
-     * A client has subscribed.
+     * A client has acknowledged a message, or has been sent one with QoS 0. The message may have been routed on another node. Not called
+     * for messages of shared subscriptions.
+     */
+    default void received(String clientId, Object session, Message message) {}
+
+    /**
+     * A client has subscribed, or has resumed a session with this subscription.
      *
      * @return completes with the earlier messages that it is to get, the oldest first; everything newer waits for that, though
      *     not for long

@@ -26,6 +26,7 @@ import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionServices;
@@ -305,7 +306,8 @@ final class ConnectFlow {
     private void checkSession() {
         if (connect.cleanStart()
                 || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
-                        && services().hooks().filterInterceptors().isEmpty()) {
+                        && services().hooks().filterInterceptors().isEmpty()
+                        && !client.context().delivery().backlog().isOn()) {
             admit();
         } else {
             SubscriptionCheck.run(client, this::subscriptionsChecked);
@@ -484,6 +486,7 @@ final class ConnectFlow {
             claimed.outbound().allowAll();
         } else if (claim.sessionPresent()) {
             inherited.enforce();
+            EarlierMessages.resumed(claimed, inherited.allowedTexts());
         }
         claimed.outbound()
                 .attach(connection, info.connection().policy(), info.version().isV5(), check.receiveMaximum());

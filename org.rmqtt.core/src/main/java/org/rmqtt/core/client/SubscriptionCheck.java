@@ -19,6 +19,7 @@ final class SubscriptionCheck {
     private final ClientConnection client;
     private final Consumer<SubscriptionCheck> then;
     private final List<String> allowed = new ArrayList<>();
+    private final List<String> allowedTexts = new ArrayList<>();
     private final Map<RouteView, Permission> denied = new LinkedHashMap<>();
     private final List<String> notes = new ArrayList<>(0);
     private Iterator<RouteView> left;
@@ -70,6 +71,11 @@ final class SubscriptionCheck {
         client.connection().loop().afterInput(this::proceed);
     }
 
+    /** The filters that the client may keep, as subscribed. */
+    List<String> allowedTexts() {
+        return allowedTexts;
+    }
+
     private Authorization.Request request(RouteView subscription) {
         return new Authorization.Request(
                 Authorizer.Action.SUBSCRIBE,
@@ -82,6 +88,7 @@ final class SubscriptionCheck {
         isCertain &= permission.isCertain();
         if (permission.allowed() || !permission.isCertain()) {
             allowed.add(subscription.filter());
+            allowedTexts.add(subscription.text());
         } else {
             denied.put(subscription, permission);
         }

@@ -51,8 +51,18 @@ public final class Backlog {
         }
     }
 
-    void routed(Message message, long moment) {
-        tell(store -> store.routed(message, moment));
+    void routed(Message message, long moment, List<String> groups) {
+        tell(store -> store.routed(message, moment, groups));
+    }
+
+    /** A client has acknowledged a message, or has been sent one with QoS 0. */
+    public void received(String clientId, Object session, Message message) {
+        tell(store -> store.received(clientId, session, message));
+    }
+
+    /** A client has resumed a session that has a subscription. */
+    public void resumed(String clientId, Object session, TopicFilter filter) {
+        tell(store -> store.subscribed(new MessageStore.Subscribed(clientId, session, filter, false, 0, 0)));
     }
 
     /** A client does not subscribe to a filter any more. */

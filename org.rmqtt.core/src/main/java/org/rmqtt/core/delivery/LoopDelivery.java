@@ -180,7 +180,7 @@ public final class LoopDelivery {
         }
         persistence.end();
         if (backlog.isOn() && !isRepeat && !DirectTopics.is(message.topic())) {
-            backlog.routed(message, RoutingTable.moment(matched.version, routedAt));
+            backlog.routed(message, RoutingTable.moment(matched.version, routedAt), SharedDelivery.filtersOf(matched));
         }
         return Routed.Outcome.of(any, openTicket(), shared.takePicked());
     }

@@ -97,6 +97,21 @@ public final class SharedDelivery {
         return any;
     }
 
+    /** The filters of the groups that a topic matches, as their members have subscribed. */
+    static List<String> filtersOf(Match matched) {
+        List<String> filters = List.of();
+        for (FilterRoutes routes : matched.routes) {
+            for (SharedGroup group : routes.groups()) {
+                SharedGroup.Member[] members = group.members();
+                if (members.length > 0) {
+                    filters = filters.isEmpty() ? new ArrayList<>(1) : filters;
+                    filters.add(members[0].filter().text());
+                }
+            }
+        }
+        return filters;
+    }
+
     private boolean route(Message message, SharedGroup group) {
         SharedGroup.Member known = chosen.isEmpty() ? null : among(chosen, group);
         SharedGroup.Member member = known == null ? pick(message, group) : known;

@@ -239,6 +239,7 @@ public final class ClientEvents {
 
     void acked(Session session, Inflight inflight) {
         count(Counter.ACKED, inflight.message);
+        EarlierMessages.received(session, inflight.message, inflight.share);
         if (inflight.retain) {
             counters.add(Counter.ACKED_RETAINED);
         }

@@ -1,19 +1,29 @@
 package org.rmqtt.core.session;
 
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.LoopDelivery;
+import org.rmqtt.core.routing.Share;
+import org.rmqtt.core.topic.DirectTopics;
 
 /**
  * What was published before a client subscribed, from whoever keeps such messages. Everything newer waits until that has been said.
  * Confined to the session's loop.
  */
 public final class EarlierMessages {
+    /** For so long, the live copy of a stored message may still be in flight from another node. */
+    private static final long IN_FLIGHT_MILLIS = 10_000;
+
     private final Session session;
+
+    /** The numbers of such messages that the client has got from the store. */
+    private Set<Long> given = Set.of();
 
     /** How many commands and questions are under way. */
     private int awaited;
@@ -34,6 +44,34 @@ public final class EarlierMessages {
         EarlierMessages earlier = session.earlier();
         earlier.hold();
         return earlier::release;
+    }
+
+    /** A client has resumed a session, which may come from another node or process; the filters are as subscribed. */
+    public static void resumed(Session session, List<String> filters) {
+        if (isTracked(session)) {
+            // so that the store hears of the session's end
+            session.earlier();
+            filters.forEach(text -> TopicFilter.parse(text)
+                    .ifPresent(filter ->
+                            session.context().delivery().backlog().resumed(session.clientId(), session, filter)));
+        }
+    }
+
+    /** A client has acknowledged a message, or has been sent one with QoS 0. */
+    static void received(Session session, Message message, Share share) {
+        if (share == null && isTracked(session) && !DirectTopics.is(message.topic())) {
+            session.context().delivery().backlog().received(session.clientId(), session, message);
+        }
+    }
+
+    private static boolean isTracked(Session session) {
+        return session.context().delivery().backlog().isOn()
+                && session.outbound().feed() == null;
+    }
+
+    /** Whether the client has already got a live message from the store. */
+    boolean hasGiven(Message message) {
+        return !given.isEmpty() && given.contains(message.number());
     }
 
     private void hold() {
@@ -59,36 +97,67 @@ public final class EarlierMessages {
         LoopDelivery delivery = session.context().delivery();
         hold();
         int room = session.outbound().maxQueued() - session.outbound().queued();
+        Share share = filter.isShared() ? new Share(filter) : null;
+        // another node's store knows only what the client has acknowledged
+        Set<Long> pending =
+                isNew && share == null ? new OutboundContent(session.outbound()).unacknowledged() : Set.of();
         delivery.backlog()
                 .subscribed(new MessageStore.Subscribed(
                         session.clientId(), session, filter, isNew, delivery.moment(index), Math.max(0, room)))
                 // one that was routed while the subscription was made may come both ways: that of another loop is to be
                 // here first
                 .thenAccept(found -> session.loop()
-                        .execute(() -> delivery.whenHandedOver(() -> answered(found, options, retained))));
+                        .execute(() ->
+                                delivery.whenHandedOver(() -> answered(found, pending, share, options, retained))));
     }
 
-    private void answered(List<Message> found, SubscriptionOptions options, Runnable retained) {
+    private void answered(
+            List<Message> found, Set<Long> pending, Share share, SubscriptionOptions options, Runnable retained) {
         if (session.isEnded()) {
             return;
         }
         long now = session.context().env().currentTimeMillis();
         int[] ids = options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()};
-        Set<Long> live = session.outbound().heldNumbers();
+        Set<Long> live = session.outbound().heldNumbers(share);
+        live.addAll(pending);
+        Set<Long> inFlight = new HashSet<>();
         for (Message message : found) {
             boolean isOwn = options.noLocal()
                     && session.clientId().equals(message.origin().clientId());
             if (!isOwn
-                    && !live.contains(message.number())
+                    && live.add(message.number())
                     && !message.isExpired(now)
                     && (retained == null || !isRetained(message))) {
-                session.outbound().acceptEarlier(message, options.qos().min(message.qos()), ids);
+                session.outbound().acceptEarlier(message, options.qos().min(message.qos()), ids, share);
+                if (share == null
+                        && message.origin().nodeId()
+                                != session.context().services().node().id()
+                        && now - message.createdMillis() < IN_FLIGHT_MILLIS) {
+                    inFlight.add(message.number());
+                }
             }
         }
+        rememberGiven(inFlight);
         release();
         if (retained != null) {
             retained.run();
         }
+    }
+
+    private void rememberGiven(Set<Long> numbers) {
+        if (numbers.isEmpty()) {
+            return;
+        }
+        if (given.isEmpty() || given.size() > session.outbound().maxQueued()) {
+            given = numbers;
+        } else {
+            given.addAll(numbers);
+        }
+        int size = given.size();
+        // a later answer has its own timer
+        session.loop()
+                .schedule(
+                        () -> given = given.size() == size ? Set.of() : given, IN_FLIGHT_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     /** The session is over, and some messages have not reached the client. */

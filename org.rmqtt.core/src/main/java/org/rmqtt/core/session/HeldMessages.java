@@ -1,9 +1,12 @@
 package org.rmqtt.core.session;
 
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
+import org.rmqtt.core.routing.Share;
 
 /**
  * Messages that wait until older ones are known: the content of a recovering session, or stored messages for a new subscription.
@@ -24,6 +27,23 @@ final class HeldMessages {
         this.isUnfiltered = isUnfiltered;
         this.earlier = new ClientQueue(outbound, false);
         this.live = new ClientQueue(outbound, false);
+    }
+
+    /** The numbers of the messages of one shared subscription, or of all others if {@code share} is null. */
+    Set<Long> numbers(Share share) {
+        Set<Long> numbers = new HashSet<>();
+        for (ClientQueue line : List.of(earlier, live)) {
+            for (Queued each : line) {
+                if (filterOf(each.share()).equals(filterOf(share))) {
+                    numbers.add(each.message().number());
+                }
+            }
+        }
+        return numbers;
+    }
+
+    private static String filterOf(Share share) {
+        return share == null ? "" : share.filter().text();
     }
 
     /** Removes all messages, and passes on those that are not duplicates, in order. */

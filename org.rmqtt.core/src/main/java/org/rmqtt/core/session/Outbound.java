@@ -144,7 +144,7 @@ public final class Outbound {
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
     void accept(Message message, QoS qos, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
-        if (feed != null && !feed.wants(message, share)) {
+        if (feed != null && !feed.wants(message, share) || share == null && session.hasGotFromStore(message)) {
             return;
         }
         if (isUnreadable(message)) {
@@ -207,20 +207,18 @@ public final class Outbound {
         return entry;
     }
 
-    /** The numbers of the messages that are held back. */
-    Set<Long> heldNumbers() {
-        Set<Long> numbers = new HashSet<>();
-        if (held != null) {
-            held.live.forEach(entry -> numbers.add(entry.message().number()));
-        }
-        return numbers;
+    /** The numbers of the held messages of one shared subscription, or of all others if {@code share} is null. */
+    Set<Long> heldNumbers(Share share) {
+        return held == null ? new HashSet<>() : held.numbers(share);
     }
 
     /** A message of before the client subscribed, which goes before those that are held back. */
-    void acceptEarlier(Message message, QoS qos, int[] subscriptionIds) {
+    void acceptEarlier(Message message, QoS qos, int[] subscriptionIds, Share share) {
         if (feed == null || feed.wants(message, null)) {
-            InboxEntry entry = session.inbox().stores(qos) ? store(message, qos, false, subscriptionIds, null) : null;
-            enqueue(held == null ? queue : held.earlier, new Queued(message, qos, false, subscriptionIds, null, entry));
+            InboxEntry entry = session.inbox().stores(qos) ? store(message, qos, false, subscriptionIds, share) : null;
+            enqueue(
+                    held == null ? queue : held.earlier,
+                    new Queued(message, qos, false, subscriptionIds, share, entry));
             drain();
         }
     }
@@ -281,6 +279,7 @@ public final class Outbound {
             inflight.add(sent);
         } else {
             settle(kept);
+            EarlierMessages.received(session, message, share);
             if (!connection.isWritable()) {
                 memory.fills(message);
             }

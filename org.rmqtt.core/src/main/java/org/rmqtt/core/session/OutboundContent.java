@@ -226,7 +226,8 @@ record OutboundContent(Outbound outbound) {
                         });
     }
 
-    private Set<Long> unacknowledged() {
+    /** The numbers of the queued and in-flight messages in memory, without those of shared subscriptions. */
+    Set<Long> unacknowledged() {
         Set<Long> numbers = new HashSet<>();
         for (Queued queued : queue()) {
             if (queued.share() == null) {

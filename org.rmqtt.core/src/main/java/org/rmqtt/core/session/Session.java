@@ -307,6 +307,10 @@ public final class Session implements LocalClient {
         return earlier;
     }
 
+    boolean hasGotFromStore(Message message) {
+        return earlier != null && earlier.hasGiven(message);
+    }
+
     /** The messages that it stores for later; only an inner session has any. */
     public DelayedInbox delayed() {
         delayed = delayed == null ? new DelayedInbox(this) : delayed;

@@ -22,6 +22,8 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.test.support.Await;
 
 /** Three nodes as one broker, as clients of all of them see it. */
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
@@ -305,6 +307,99 @@ class ClusterIT {
         }
     }
 
+    /** Starts the message storage of a node, and waits until a subscriber on node 1 gets its messages. */
+    private static void startMessageStorage(int node) throws Exception {
+        nodes.node(node).plugin("rmqtt-message-storage", "");
+        nodes.node(node).edit("\"rmqtt-cluster-raft\"]", "\"rmqtt-cluster-raft\", \"rmqtt-message-storage\"]");
+        try (Client publisher = Client.clean("probe-p", nodes.port(node));
+                Client subscriber = Client.clean("probe-s", nodes.port(1))) {
+            Await.until("the messages of node " + node + " are stored", () -> {
+                String topic = "probe/" + System.nanoTime();
+                publisher.publish(topic, "", 1);
+                subscriber.subscribe(topic, 1);
+                return subscriber.rest().contains(topic + "=");
+            });
+        }
+    }
+
+    /** Each node is probed while the later ones do not run the plug-in. It stays on for the remaining tests. */
+    @Test
+    @Order(Order.DEFAULT + 1)
+    void aLateSubscriberGetsTheStoredMessagesOfAllNodesOnce() throws Exception {
+        for (int node = 1; node <= 3; node++) {
+            startMessageStorage(node);
+        }
+        try (Client one = Client.clean("stored-1", nodes.port(1));
+                Client two = Client.clean("stored-2", nodes.port(2));
+                Client three = Client.clean("stored-3", nodes.port(3))) {
+            one.publish("stored/1", "early", 1);
+            two.publish("stored/2", "early", 2);
+            three.publish("stored/3", "early", 1);
+            try (Peer late = Peer.of(5, "late").resume().connect(nodes.port(1))) {
+                late.subscribe(Props.none(), 1, "stored/2", "stored/+");
+                assertThat(take(late, 3))
+                        .containsExactlyInAnyOrder("stored/1=early", "stored/2=early", "stored/3=early");
+                late.expectNothing();
+            }
+            try (Peer moved = Peer.of(5, "late").resume().connect(nodes.port(2))) {
+                one.publish("stored/1", "live", 1);
+                two.publish("stored/2", "live", 1);
+                three.publish("stored/3", "live", 1);
+                assertThat(take(moved, 3)).allMatch(message -> message.endsWith("=live"));
+                three.publish("stored/3", "unacknowledged", 1);
+                assertThat(moved.receive().text()).isEqualTo("unacknowledged");
+                moved.ping();
+            }
+            one.publish("stored/1", "offline", 1);
+            try (Peer fresh = Peer.of(5, "late").connect(nodes.port(3))) {
+                fresh.subscribe("stored/#", 1);
+                assertThat(take(fresh, 2)).containsExactlyInAnyOrder("stored/3=unacknowledged", "stored/1=offline");
+                fresh.expectNothing();
+            }
+
+            one.subscribe("$share/g/stored/3", 1);
+            assertThat(one.next(3)).containsExactly("stored/3=early", "stored/3=live", "stored/3=unacknowledged");
+            assertThat(three.publish("stored/3", "for the group", 1).rest()).isEmpty();
+            assertThat(one.next()).isEqualTo("stored/3=for the group");
+            two.subscribe("$share/g/stored/3", 1);
+            assertThat(two.rest()).isEmpty();
+        }
+    }
+
+    private static List<String> take(Peer peer, int count) throws Exception {
+        List<String> messages = new ArrayList<>();
+        while (messages.size() < count) {
+            Peer.Delivery next = peer.take();
+            messages.add(next.topic() + "=" + next.text());
+        }
+        return messages;
+    }
+
+    @Test
+    @Order(Order.DEFAULT + 2)
+    void storedMessagesOfAnotherNodeJoinTheLiveOnesWithoutGapOrDuplicate() throws Exception {
+        List<String> sent =
+                IntStream.range(0, 1000).mapToObj(i -> "joined=" + i).toList();
+        List<Client> subscribers = new ArrayList<>();
+        try (Client publisher = Client.clean("joined-p", nodes.port(2))) {
+            for (int i = 0; i < 5; i++) {
+                subscribers.add(Client.clean("joined-" + i, nodes.port(i % 2 == 0 ? 1 : 3)));
+            }
+            for (int i = 0; i < sent.size(); i++) {
+                publisher.send("joined", "" + i, 1, false);
+                if (i % 200 == 100) {
+                    subscribers.get(i / 200).subscribe("joined", 1);
+                }
+            }
+            for (Client subscriber : subscribers) {
+                assertThat(subscriber.next(sent.size())).isEqualTo(sent);
+                assertThat(subscriber.rest()).isEmpty();
+            }
+        } finally {
+            subscribers.forEach(Client::close);
+        }
+    }
+
     private static void reconfigure(int node, String key, String tomlValue) throws Exception {
         nodes.change(node, key, tomlValue);
         nodes.await(node, "Configuration reloaded after a file change");
@@ -312,7 +407,7 @@ class ClusterIT {
 
     /** This test and the next run last, because they kill nodes. */
     @Test
-    @Order(Order.DEFAULT + 1)
+    @Order(Order.DEFAULT + 3)
     void aTimeoutThatIsLoweredAtRunTimeTriggersAFailover() throws Exception {
         try (Client publisher = Client.clean("failover-p", nodes.port(1));
                 Client subscriber = Client.durable("failover-s", nodes.port(3))) {
@@ -335,7 +430,7 @@ class ClusterIT {
     }
 
     @Test
-    @Order(Order.DEFAULT + 2)
+    @Order(Order.DEFAULT + 4)
     void aChangedIsolationPolicyAppliesToConnectedClients() throws Exception {
         try (Client client = Client.clean("isolated", nodes.port(1))) {
             nodes.key(1, "node_down_timeout", "\"3s\"");

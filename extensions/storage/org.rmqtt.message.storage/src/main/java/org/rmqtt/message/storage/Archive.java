@@ -6,6 +6,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,8 @@ import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.wire.GroupMessageProto;
+import org.rmqtt.wire.ReceiptProto;
 import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,14 +39,22 @@ final class Archive {
     /** It has ended, after the messages before and before those behind. */
     private static final byte ENDED = 3;
 
+    /** A message with the shared groups to which it was routed. */
+    private static final byte GROUP_MESSAGE = 4;
+
+    /** What a client has received on other nodes. */
+    private static final byte REMOTE_RECEIPT = 5;
+
     /** Stands between a client id and a filter, neither of which can have it. */
     private static final String BETWEEN = "\0";
 
     /** Takes what was there before. */
     interface Finder {
-        void message(long record, Message message);
+        void message(long record, Message message, List<String> groups);
 
-        void receipt(long record, String clientId, String filter, boolean isOver);
+        default void receipt(long record, String clientId, String filter, boolean isOver) {}
+
+        default void remoteReceipt(long record, ReceiptProto receipt) {}
     }
 
     private final Journal journal;
@@ -91,7 +102,19 @@ final class Archive {
         try {
             ByteString rest = ByteString.copyFrom(record, 1, record.length - 1);
             if (record[0] == MESSAGE) {
-                finder.message(number, WireMessages.decode(rest));
+                finder.message(number, WireMessages.decode(rest), List.of());
+                return true;
+            }
+            if (record[0] == GROUP_MESSAGE) {
+                GroupMessageProto proto = GroupMessageProto.parseFrom(rest);
+                finder.message(
+                        number,
+                        WireMessages.decode(proto.getMessage()),
+                        proto.getGroupsList().stream().map(String::intern).toList());
+                return true;
+            }
+            if (record[0] == REMOTE_RECEIPT) {
+                finder.remoteReceipt(number, ReceiptProto.parseFrom(rest));
                 return true;
             }
             String[] parts = rest.toString(StandardCharsets.UTF_8).split(BETWEEN, 2);
@@ -106,9 +129,24 @@ final class Archive {
     }
 
     /** Keeps a message; gives the number of its record, 0 if it is not kept. */
-    long keep(Message message) {
-        return append(
-                MESSAGE, (int) Math.min(Integer.MAX_VALUE, Stored.bytes(message)), () -> WireMessages.encode(message));
+    long keep(Message message, List<String> groups) {
+        int weight = (int) Math.min(Integer.MAX_VALUE, Stored.bytes(message));
+        return groups.isEmpty()
+                ? append(MESSAGE, weight, () -> WireMessages.encode(message))
+                : append(GROUP_MESSAGE, weight, () -> GroupMessageProto.newBuilder()
+                        .setMessage(WireMessages.encode(message))
+                        .addAllGroups(groups)
+                        .build()
+                        .toByteString());
+    }
+
+    /** The same for a receipt of another node. */
+    long keep(ReceiptProto receipt) {
+        return append(REMOTE_RECEIPT, receipt.getSerializedSize(), receipt::toByteString);
+    }
+
+    boolean isOpen() {
+        return isOpen;
     }
 
     /** Keeps that a client subscribes to a filter, or has done so until now. */
@@ -155,17 +193,7 @@ final class Archive {
             done.accept(read);
             return;
         }
-        Finder finder = new Finder() {
-            @Override
-            public void message(long record, Message message) {
-                read.put(record, message);
-            }
-
-            @Override
-            public void receipt(long record, String clientId, String filter, boolean isOver) {
-                // not a message, so it counts as missing
-            }
-        };
+        Finder finder = (record, message, groups) -> read.put(record, message);
         journal.read(records, (number, record) -> found(finder, number, record), () -> done.accept(read));
     }
 

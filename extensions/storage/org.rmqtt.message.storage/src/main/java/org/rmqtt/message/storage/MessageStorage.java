@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.plugin.PluginFigures;
@@ -47,6 +48,8 @@ public final class MessageStorage implements PluginFigures {
 
     private final BundleContext context;
     private final Store store;
+    private final ClusterStore cluster;
+    private PeerNetwork network;
     private ServiceRegistration<MessageStore> registration;
     private boolean isOver;
 
@@ -61,6 +64,24 @@ public final class MessageStorage implements PluginFigures {
         String node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         Bounds bounds = bounds(properties);
         store = new Store(bounds, archive(properties, node, bounds.memoryBytes() / WAITING_PART), this::offer);
+        cluster = new ClusterStore(store, ClusterStore.newThread());
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            policyOption = ReferencePolicyOption.GREEDY)
+    synchronized void setNetwork(PeerNetwork next) {
+        network = next;
+        if (registration != null && !isOver) {
+            cluster.use(next);
+        }
+    }
+
+    synchronized void unsetNetwork(PeerNetwork gone) {
+        if (network == gone) {
+            setNetwork(null);
+        }
     }
 
     /** The reference is optional, so that an update of the topic tree bundle does not discard the stored messages. */
@@ -112,7 +133,8 @@ public final class MessageStorage implements PluginFigures {
 
     private synchronized void offer() {
         if (!isOver) {
-            registration = context.registerService(MessageStore.class, store, new Hashtable<>());
+            cluster.use(network);
+            registration = context.registerService(MessageStore.class, cluster, new Hashtable<>());
         }
     }
 
@@ -145,7 +167,7 @@ public final class MessageStorage implements PluginFigures {
                 registration.unregister();
             }
         }
-        store.close();
+        cluster.close();
     }
 
     @Override
@@ -155,7 +177,7 @@ public final class MessageStorage implements PluginFigures {
 
     @Override
     public Map<String, Long> counters() {
-        return store.counters();
+        return cluster.counters();
     }
 
     @Override

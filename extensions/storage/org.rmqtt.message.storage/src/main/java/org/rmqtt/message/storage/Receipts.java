@@ -113,7 +113,7 @@ final class Receipts {
     boolean has(String clientId, TopicFilter filter, Stored message) {
         if (filter.isShared()) {
             Receipt group = groups.get(filter.text());
-            return group != null && group.has(message);
+            return message.groups.contains(filter.text()) || group != null && group.has(message);
         }
         Client client = clients.get(clientId);
         if (client == null || client.missed.contains(message.messageNumber)) {
@@ -139,6 +139,22 @@ final class Receipts {
             resume(group, "");
         }
         resume(receipt, clientId);
+    }
+
+    /**
+     * A member on another node takes the messages of its group up to a number, so that no other member gets them.
+     *
+     * @return the number up to which the group has had them before
+     */
+    long takeForGroup(TopicFilter filter, long last) {
+        Receipt group = groups.computeIfAbsent(filter.text(), text -> new Receipt(filter));
+        long before = group.until;
+        if (before < last) {
+            ended += before == NEVER ? 1 : 0;
+            group.until = last;
+            keep(group, "");
+        }
+        return before;
     }
 
     private void resume(Receipt receipt, String clientId) {

@@ -15,10 +15,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.wire.ReceiptProto;
+import org.rmqtt.wire.StoredCursorProto;
+import org.rmqtt.wire.StoredPageProto;
+import org.rmqtt.wire.StoredQueryProto;
+import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,6 +41,15 @@ final class Store implements MessageStore, AutoCloseable {
     /** What one subscription reads from the archive may take so much of the memory. */
     private static final int READ_PART = 4;
 
+    /** The receipts from other nodes may take so much of the memory, and so may those for other nodes. */
+    private static final int RECEIPT_PART = 8;
+
+    /** A page for another node ends with the message that reaches this size. */
+    static final int PAGE_BYTES = 256 * 1024;
+
+    private static final int PAGE_MESSAGES = 1000;
+
+    private static final long PERSIST_SECONDS = 1;
     private static final long TIDY_SECONDS = 10;
     private static final long CLOSE_SECONDS = 10;
 
@@ -52,7 +67,11 @@ final class Store implements MessageStore, AutoCloseable {
     private final Shelf shelf = new Shelf();
     private final Archive archive;
     private final Receipts receipts;
+    private final RemoteReceipts remoteReceipts;
     private final Retrieval retrieval;
+
+    /** The groups of the last message that had any; most messages share that list. */
+    private List<String> lastGroups = List.of();
 
     /** Subscriptions of sessions that were here before the end of those that they replace was told. */
     private final Map<String, List<Runnable>> early = new HashMap<>();
@@ -79,6 +98,7 @@ final class Store implements MessageStore, AutoCloseable {
         this.archive = archive;
         this.whenReady = whenReady;
         receipts = new Receipts(archive);
+        remoteReceipts = new RemoteReceipts(archive);
         retrieval = new Retrieval(archive, tasks::add);
         thread.setDaemon(true);
     }
@@ -98,6 +118,19 @@ final class Store implements MessageStore, AutoCloseable {
         bounds = newBounds;
     }
 
+    long maxReadBytes() {
+        return bounds.memoryBytes() / READ_PART;
+    }
+
+    long maxReceiptBytes() {
+        return bounds.memoryBytes() / RECEIPT_PART;
+    }
+
+    /** Whether a message is of a kind that is stored. */
+    static boolean accepts(Message message) {
+        return !message.topic().startsWith(SYSTEM);
+    }
+
     // ---- called by session loops
 
     @Override
@@ -107,7 +140,12 @@ final class Store implements MessageStore, AutoCloseable {
 
     @Override
     public void routed(Message message, long moment) {
-        if (message.topic().startsWith(SYSTEM)) {
+        routed(message, moment, List.of());
+    }
+
+    @Override
+    public void routed(Message message, long moment, List<String> groups) {
+        if (!accepts(message)) {
             return;
         }
         long weight = Stored.bytes(message);
@@ -120,7 +158,7 @@ final class Store implements MessageStore, AutoCloseable {
         tasks.add(() -> {
             waiting.decrementAndGet();
             waitingBytes.addAndGet(-weight);
-            take(message, moment);
+            take(message, moment, groups);
         });
     }
 
@@ -147,21 +185,40 @@ final class Store implements MessageStore, AutoCloseable {
         });
     }
 
+    // ---- called for other nodes
+
+    /** The next page of messages for a subscription on another node. */
+    CompletionStage<StoredPageProto> page(StoredQueryProto query) {
+        return CompletableFuture.completedFuture(query).thenComposeAsync(this::readPage, tasks::add);
+    }
+
+    /** Records what clients have received on another node. */
+    CompletionStage<Void> addReceipts(List<ReceiptProto> news) {
+        return CompletableFuture.runAsync(
+                () -> news.forEach(receipt -> remoteReceipts.add(receipt, 0, shelf.last(), maxReceiptBytes())),
+                tasks::add);
+    }
+
     // ---- on the thread of the store
 
     private void recover() {
         try {
             archive.recover(new Archive.Finder() {
                 @Override
-                public void message(long record, Message message) {
+                public void message(long record, Message message, List<String> groups) {
                     // older than every subscription of this process
-                    add(message, record, Long.MIN_VALUE);
+                    add(message, record, Long.MIN_VALUE, groups);
                     shelf.evictDownTo(bounds.memoryBytes());
                 }
 
                 @Override
                 public void receipt(long record, String clientId, String filter, boolean isOver) {
                     receipts.restore(clientId, filter, record, isOver ? shelf.last() : Receipts.GOES_ON);
+                }
+
+                @Override
+                public void remoteReceipt(long record, ReceiptProto receipt) {
+                    remoteReceipts.add(receipt, record, shelf.last(), maxReceiptBytes());
                 }
             });
             receipts.restored(shelf.last());
@@ -178,11 +235,16 @@ final class Store implements MessageStore, AutoCloseable {
             whenReady.run();
         }
         long tidied = System.nanoTime();
+        long persisted = tidied;
         while (!isClosing || !tasks.isEmpty()) {
             try {
-                Runnable next = tasks.poll(TIDY_SECONDS, TimeUnit.SECONDS);
+                Runnable next = tasks.poll(PERSIST_SECONDS, TimeUnit.SECONDS);
                 if (next != null) {
                     next.run();
+                }
+                if (System.nanoTime() - persisted > TimeUnit.SECONDS.toNanos(PERSIST_SECONDS)) {
+                    remoteReceipts.persist();
+                    persisted = System.nanoTime();
                 }
                 if (System.nanoTime() - tidied > TimeUnit.SECONDS.toNanos(TIDY_SECONDS)) {
                     tidy();
@@ -194,32 +256,37 @@ final class Store implements MessageStore, AutoCloseable {
                 LOG.error("Unexpected error in the message store", e);
             }
         }
+        remoteReceipts.persist();
     }
 
-    private void take(Message message, long moment) {
+    private void take(Message message, long moment, List<String> groups) {
         long memoryLeft = bounds.memoryBytes() - Stored.bytes(message);
         if (shelf.memoryBytes() > memoryLeft) {
             archive.awaitRoom();
         }
-        long record = archive.keep(message);
+        long record = archive.keep(message, groups);
         if (record == 0 && shelf.bytes() > shelf.memoryBytes() && !shelf.evictDownTo(memoryLeft)) {
             // displacing messages that are only in the archive would free next to no memory
             dropped.increment();
             return;
         }
-        add(message, record, moment);
+        add(message, record, moment, groups);
         stored.increment();
         makeRoom();
     }
 
-    private void add(Message message, long record, long moment) {
+    private void add(Message message, long record, long moment, List<String> groups) {
         long end = Long.MAX_VALUE;
         if (message.properties().hasExpiry()) {
             end = message.createdMillis() + message.properties().expirySeconds() * 1000;
         } else if (bounds.lifetimeMillis() > 0) {
             end = message.createdMillis() + bounds.lifetimeMillis();
         }
-        shelf.add(message, record, moment, end);
+        Stored added = shelf.add(message, record, moment, end);
+        if (!groups.isEmpty()) {
+            lastGroups = groups.equals(lastGroups) ? lastGroups : List.copyOf(groups);
+            added.groups = lastGroups;
+        }
     }
 
     private void makeRoom() {
@@ -251,7 +318,7 @@ final class Store implements MessageStore, AutoCloseable {
             return;
         }
         try {
-            retrieval.answer(find(subscription), bounds.memoryBytes() / READ_PART, answer);
+            retrieval.answer(find(subscription), maxReadBytes(), answer);
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);
         }
@@ -264,16 +331,55 @@ final class Store implements MessageStore, AutoCloseable {
         List<Stored> found = subscription.isNew()
                 ? shelf.find(
                         filter.filter(),
-                        each -> each.moment < subscription.moment() && !receipts.has(client, filter, each),
+                        each -> each.moment < subscription.moment() && !isReceived(client, filter, each),
                         subscription.most())
                 : List.of();
         receipts.begin(client, subscription.session(), filter, found);
         return found;
     }
 
+    private boolean isReceived(String clientId, TopicFilter filter, Stored message) {
+        return receipts.has(clientId, filter, message) || !filter.isShared() && remoteReceipts.has(clientId, message);
+    }
+
+    private CompletionStage<StoredPageProto> readPage(StoredQueryProto query) {
+        TopicFilter filter = TopicFilter.parse(query.getFilter())
+                .orElseThrow(() -> new IllegalArgumentException("the query has an invalid topic filter"));
+        removeExpired();
+        StoredCursorProto range = query.hasCursor()
+                ? query.getCursor()
+                : StoredCursorProto.newBuilder()
+                        .setAfter(filter.isShared() ? receipts.takeForGroup(filter, shelf.last()) : 0)
+                        .setBefore(shelf.last() + 1)
+                        .build();
+        Predicate<Stored> isWanted = filter.isShared()
+                ? each -> !each.groups.contains(filter.text())
+                : each -> !isReceived(query.getClientId(), filter, each);
+        int limit = Math.min(query.getLimit(), PAGE_MESSAGES);
+        List<Stored> found = shelf.find(
+                filter.filter(),
+                each -> each.number > range.getAfter() && each.number < range.getBefore() && isWanted.test(each),
+                limit);
+        int from = found.size();
+        for (long size = 0; from > 0 && size < PAGE_BYTES; from--) {
+            size += found.get(from - 1).bytes();
+        }
+        StoredPageProto.Builder page = StoredPageProto.newBuilder();
+        if (from > 0 || limit > 0 && found.size() == limit) {
+            page.setCursor(range.toBuilder().setBefore(found.get(from).number));
+        }
+        CompletableFuture<List<Message>> read = new CompletableFuture<>();
+        retrieval.answer(found.subList(from, found.size()), Long.MAX_VALUE, read);
+        return read.thenApply(messages -> page.addAllMessages(
+                        messages.stream().map(WireMessages::encode).toList())
+                .build());
+    }
+
     private void tidy() {
         makeRoom();
-        receipts.forgetBefore(receipts.ended() > bounds.messages() ? Long.MAX_VALUE : shelf.oldest());
+        long oldest = shelf.oldest();
+        receipts.forgetBefore(receipts.ended() > bounds.messages() ? Long.MAX_VALUE : oldest);
+        remoteReceipts.forgetBefore(oldest);
     }
 
     // ---- figures
@@ -286,6 +392,7 @@ final class Store implements MessageStore, AutoCloseable {
         counters.put("message.storage.expired", expired.sum());
         counters.put("message.storage.displaced", displaced.sum());
         counters.put("message.storage.dropped.queue.full", dropped.sum());
+        counters.put("message.storage.receipts.dropped", remoteReceipts.evicted());
         return counters;
     }
 

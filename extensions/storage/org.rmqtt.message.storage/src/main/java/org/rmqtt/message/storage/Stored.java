@@ -1,5 +1,6 @@
 package org.rmqtt.message.storage;
 
+import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 
 /** A message that is kept, in the row of those of its topic. Confined to the thread of the store. */
@@ -21,6 +22,10 @@ final class Stored {
     Message message;
 
     final long moment;
+    final long createdMillis;
+
+    /** The shared groups to which it was routed, by their filters. */
+    List<String> groups = List.of();
 
     /** Its place among all that have come. */
     final long number;
@@ -40,6 +45,7 @@ final class Stored {
         this.bytes = bytes(message);
         this.message = message;
         this.moment = moment;
+        this.createdMillis = message.createdMillis();
         this.number = number;
         this.endMillis = endMillis;
     }
