@@ -161,10 +161,12 @@ final class History {
         long acknowledged = sent.acknowledgedMillis();
         long settled = timeline.settledAfter(acknowledged);
         // messages for a clean session on an unreachable node are acknowledged from the memory of the publisher's node
-        boolean wasBuffered = origin != visit.node()
-                && !timeline.isSteady(sent.sentMillis(), acknowledged)
-                && timeline.has(Event.FAILURE, origin, sent.sentMillis(), settled);
-        return wasBuffered || timeline.has(Event.MEMORY_DROP, visit.node(), sent.sentMillis(), visit.endMillis());
+        boolean wasBuffered = origin != visit.node() && !timeline.isSteady(sent.sentMillis(), acknowledged);
+        // a broker need not deliver buffered messages after an UNSUBSCRIBE, MQTT 5.0 section 3.10.4
+        boolean mayBeDiscarded =
+                timeline.has(Event.FAILURE, origin, sent.sentMillis(), settled) || period.unsubscribeMillis() < settled;
+        return (wasBuffered && mayBeDiscarded)
+                || timeline.has(Event.MEMORY_DROP, visit.node(), sent.sentMillis(), visit.endMillis());
     }
 
     private List<Delivery> deliveriesToGroup() {
