@@ -45,6 +45,9 @@ public interface WorkQueue extends Feed {
     /** Sets how many leases may be open; 0 at first. */
     void setWindow(int leases);
 
+    /** Whether a node may read the queue, as far as this node has applied the log. One that was declared down may still believe that it does. */
+    boolean isOwnedBy(long node);
+
     /** Whether the queue rejects publishers, on whatever node it is. Appended messages are accepted all the same. */
     boolean isFull();
 }

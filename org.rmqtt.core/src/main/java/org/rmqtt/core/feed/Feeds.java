@@ -1,5 +1,6 @@
 package org.rmqtt.core.feed;
 
+import org.rmqtt.core.routing.RoutingTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -122,8 +123,8 @@ public final class Feeds {
         return self;
     }
 
-    boolean isFull(String clientId) {
-        return cluster.hub().routing().full().contains(clientId);
+    RoutingTable routing() {
+        return cluster.hub().routing();
     }
 
     /** Completes when the node has what was stored. */

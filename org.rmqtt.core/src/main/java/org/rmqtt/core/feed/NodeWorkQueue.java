@@ -61,7 +61,12 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
     }
 
     @Override
+    public boolean isOwnedBy(long node) {
+        return feeds.routing().isOwner(node, InnerIds.feed(0, name())) || feeds.routing().isOwner(node, InnerIds.feed(node, name()));
+    }
+
+    @Override
     public boolean isFull() {
-        return seats().map(Seat::clientId).anyMatch(feeds::isFull);
+        return seats().map(Seat::clientId).anyMatch(feeds.routing().full()::contains);
     }
 }

@@ -133,6 +133,12 @@ public final class RoutingTable implements StateObserver {
         return weight;
     }
 
+    /** Whether a node owns the session of a client; any thread. */
+    public boolean isOwner(long node, String clientId) {
+        RemoteNode home = homes.get(clientId);
+        return home != null && home.id() == node;
+    }
+
     /** The client ids of all sessions; a live view for any thread. */
     public Set<String> clients() {
         return Collections.unmodifiableSet(homes.keySet());

@@ -1,5 +1,6 @@
 package org.rmqtt.queue;
 
+import java.util.function.LongPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -27,6 +28,7 @@ final class Agent {
     private final QueueDefinition definition;
     private final List<TopicFilter> groups;
     private final WorkQueues core;
+    private final LongPredicate mayDispatch;
     private final Link.Context context;
     private final QueueCounters counters;
     private final Executor loop;
@@ -58,14 +60,14 @@ final class Agent {
 
     Agent(
             QueueDefinition definition,
-            WorkQueues core,
-            Link.Context context,
+            WorkQueues core, LongPredicate mayDispatch, Link.Context context,
             QueueCounters counters,
             Executor loop,
             Runnable flushSoon) {
         this.definition = definition;
         this.groups = definition.groups();
         this.core = core;
+        this.mayDispatch = mayDispatch;
         this.context = context;
         this.counters = counters;
         this.loop = loop;
@@ -80,14 +82,13 @@ final class Agent {
         flush();
         updateMembers();
         expire();
-        for (Link link : List.copyOf(links.values())) {
-            if (link.hasTimedOut()) {
-                close(link);
-            } else {
-                link.tick();
-            }
-        }
+        closeStale();
+        links.values().forEach(Link::tick);
         List.copyOf(uncleared).forEach(this::checkClear);
+    }
+
+    private void closeStale() {
+        links.values().stream().filter(link -> link.hasTimedOut() || !mayDispatch.test(link.node())).toList().forEach(this::close);
     }
 
     private void updateMembers() {
@@ -163,7 +164,10 @@ final class Agent {
     void onFrame(long node, Frame frame) {
         Link link = links.get(node);
         boolean isKnown = link != null && link.id() == frame.link();
-        if (frame.sequence() == 0) {
+        if (!mayDispatch.test(node)) {
+            // its messages may have been processed since, and would be out of order
+            closeStale();
+        } else if (frame.sequence() == 0) {
             if (!isKnown) {
                 open(node, frame);
             }
@@ -183,6 +187,7 @@ final class Agent {
         if (before != null) {
             close(before);
         }
+        closeStale();
         updateMembers();
         Link link = new Link(context, node, first.link(), false);
         link.accept(first);

@@ -54,8 +54,8 @@ final class LocalQueue {
         this.counters = counters;
         this.loop = core.loop(definition.name());
         this.context = new Link.Context(definition.name(), new Ticks(), this::send);
-        this.agent = new Agent(definition, core, context, counters, loop, this::flushSoon);
         this.store = core.open(definition.settings(), leases -> loop.execute(() -> leased(leases)));
+        this.agent = new Agent(definition, core, store::isOwnedBy, context, counters, loop, this::flushSoon);
         this.drops = new DropMeter(store, counters, QueueCounters.Name.DROPPED);
         this.deadLetters = new DeadLetters(host, definition, store, counters, loop);
     }
