@@ -27,7 +27,7 @@ const bodies = {
   start_rebalancing: { node_id: 1 },
   give_up_nodes: { nodes: [2] },
 };
-const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|_jar$/;
+const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|delete_queue|_jar$/;
 const faults = [];
 
 function check(name, schema, value) {

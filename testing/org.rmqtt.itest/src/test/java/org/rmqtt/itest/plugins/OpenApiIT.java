@@ -36,6 +36,7 @@ class OpenApiIT {
         broker = BrokerProcess.in(directory)
                 .key("listener.tcp.external.delayed_publish", "true")
                 .plugin("rmqtt-auth-file", "")
+                .plugin("rmqtt-queue", "[[queues]]\nname = 'far'\ntopic_filter = 'a/#'\n")
                 .plugin("rmqtt-http-api", "http_bearer_token = 'open'")
                 .plugin(
                         "rmqtt-bridge-egress-mqtt",

@@ -11,6 +11,7 @@ import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -61,6 +62,7 @@ import org.rmqtt.api.operation.AuditLog;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.api.queue.QueueControl;
 import org.rmqtt.http.api.deploy.JarEndpoints;
 import org.rmqtt.http.api.endpoints.AccessEndpoints;
 import org.rmqtt.http.api.endpoints.BackupArchive;
@@ -99,6 +101,7 @@ import org.rmqtt.http.api.node.NodeActions;
 import org.rmqtt.http.api.node.NodeFacts;
 import org.rmqtt.http.api.node.NodeQueries;
 import org.rmqtt.http.api.node.PluginActions;
+import org.rmqtt.http.api.node.QueueActions;
 import org.rmqtt.http.api.watch.AlarmBoard;
 import org.rmqtt.http.api.watch.ClientErrors;
 import org.rmqtt.http.api.watch.ConnectionLimitWatch;
@@ -107,6 +110,7 @@ import org.rmqtt.http.api.watch.Finding;
 import org.rmqtt.http.api.watch.HealthChecks;
 import org.rmqtt.http.api.watch.NodeWatch;
 import org.rmqtt.http.api.watch.PeerWatch;
+import org.rmqtt.http.api.watch.QueueWatch;
 import org.rmqtt.http.api.watch.Traces;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,6 +166,9 @@ public final class HttpApi implements ConfigurationListener {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile ClusterConfig clusterConfig;
 
+    @Reference(cardinality = ReferenceCardinality.OPTIONAL)
+    private volatile QueueControl queueControl;
+
     @Reference
     private volatile List<BridgeControl> bridges = List.of();
 
@@ -210,6 +217,7 @@ public final class HttpApi implements ConfigurationListener {
                 plugins::configuredListeners);
         TaskFigures tasks = new TaskFigures(figures, executor);
         AccessActions access = new AccessActions(runtime, control, () -> users, executor);
+        QueueActions queues = new QueueActions(runtime.nodeId(), () -> Optional.ofNullable(queueControl));
         NodeActions actions = new NodeActions(
                 runtime,
                 facts,
@@ -218,6 +226,7 @@ public final class HttpApi implements ConfigurationListener {
                 plugins,
                 access,
                 new BridgeActions(runtime.nodeId(), () -> bridges, plugins),
+                queues,
                 health,
                 () -> listeners,
                 this::drain,
@@ -239,7 +248,7 @@ public final class HttpApi implements ConfigurationListener {
         new TokenEndpoints(queries, tokens, changes, cluster, executor).addTo(all);
         alarms = new AlarmBoard(
                 runtime.nodeId(),
-                findings(registry, data),
+                findings(registry, queues, data),
                 new RecentRows(data.resolve("http-api-alarms")),
                 () -> alarmListeners);
         alarms.addTo(all, queries);
@@ -269,10 +278,11 @@ public final class HttpApi implements ConfigurationListener {
         executor.execute(figures::stats);
     }
 
-    private Supplier<List<Finding>> findings(PluginRegistry registry, Path data) {
+    private Supplier<List<Finding>> findings(PluginRegistry registry, QueueActions queues, Path data) {
         NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
         PeerWatch peers = new PeerWatch(queries, tokens);
         ConnectionLimitWatch limits = new ConnectionLimitWatch();
+        QueueWatch backlogs = new QueueWatch();
         DropWatch drops = new DropWatch(
                 System.currentTimeMillis(),
                 runtime.counters(),
@@ -281,6 +291,7 @@ public final class HttpApi implements ConfigurationListener {
             List<Finding> found = new ArrayList<>(peers.look());
             found.addAll(node.look());
             found.addAll(limits.check(listeners, System.nanoTime()));
+            found.addAll(backlogs.check(queues.views(), System.nanoTime()));
             alarmSources.forEach(source -> source.conditions().forEach(each -> found.add(Finding.of(each))));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;

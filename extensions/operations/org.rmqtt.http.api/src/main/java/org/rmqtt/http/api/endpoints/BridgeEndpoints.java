@@ -3,19 +3,14 @@ package org.rmqtt.http.api.endpoints;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
-import com.google.gson.JsonPrimitive;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
@@ -31,7 +26,10 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     /** The state of a bridge is the first of these that a node has. */
     private static final List<String> STATES = List.of("down", "connecting", "connected", "paused", "standby");
 
-    private static final Set<String> GREATEST = Set.of("queue_age_seconds", "latency_millis");
+    private static final NodeRows ROWS = new NodeRows(
+            row -> row.get("plugin") + " " + row.get("name"),
+            Comparator.comparingInt(row -> STATES.indexOf(row.get("state").getAsString())),
+            Set.of("queue_age_seconds", "latency_millis"));
 
     void addTo(List<Endpoint> all) {
         all.add(new Endpoint(
@@ -81,38 +79,19 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
                 "Opens a separate test connection for a bridge on each node",
                 List.of(),
                 this::test));
-        new DeadLetterEndpoints(queries, this::row).addTo(all);
+        new DeadLetterEndpoints(queries, "bridge", this::row, BridgeEndpoints::checkRetry)
+                .addTo(all, ONE, "dead_letters");
+    }
+
+    private static void checkRetry(JsonObject bridge) {
+        if (Json.rows(bridge.get("nodes")).anyMatch(node -> !node.has(DeadLetterEndpoints.COUNT))) {
+            throw new ApiException(
+                    409, "a node of an earlier release would drop the messages; finish the rolling update first");
+        }
     }
 
     private CompletionStage<List<JsonObject>> rows() {
-        return queries.askAll("bridges").thenApply(answers -> answers.values().stream()
-                .flatMap(answer -> answer instanceof JsonArray some ? some.asList().stream() : Stream.empty())
-                .map(JsonElement::getAsJsonObject)
-                .collect(Collectors.groupingBy(
-                        row -> row.get("plugin") + " " + row.get("name"), TreeMap::new, Collectors.toList()))
-                .values()
-                .stream()
-                .map(BridgeEndpoints::sum)
-                .toList());
-    }
-
-    private static JsonObject sum(List<JsonObject> nodes) {
-        JsonObject sum = Collections.min(
-                        nodes,
-                        Comparator.comparingInt(
-                                node -> STATES.indexOf(node.get("state").getAsString())))
-                .deepCopy();
-        sum.remove("node_id");
-        for (Map.Entry<String, JsonElement> field : sum.entrySet()) {
-            if (field.getValue() instanceof JsonPrimitive value && value.isNumber()) {
-                field.setValue(new JsonPrimitive(nodes.stream()
-                        .filter(node -> node.has(field.getKey()))
-                        .mapToLong(node -> node.get(field.getKey()).getAsLong())
-                        .reduce(0, GREATEST.contains(field.getKey()) ? Math::max : Long::sum)));
-            }
-        }
-        sum.add("nodes", Json.array(nodes));
-        return sum;
+        return queries.askAll("bridges").thenApply(ROWS::merge);
     }
 
     private CompletionStage<JsonObject> row(Request request) {
@@ -152,12 +131,8 @@ record BridgeEndpoints(NodeQueries queries, ClusterChanges changes) {
     }
 
     private CompletionStage<Reply> drop(Request request) {
-        CompletionStage<Long> none = CompletableFuture.completedFuture(0L);
         return nodes(request)
-                .thenCompose(nodes -> nodes.stream()
-                        .map(node ->
-                                queries.ask(node, "bridge.drop", named(request)).thenApply(JsonElement::getAsLong))
-                        .reduce(none, (one, other) -> one.thenCombine(other, Long::sum)))
+                .thenCompose(nodes -> NodeRows.total(queries, nodes, "bridge.drop", named(request)))
                 .thenApply(count -> Reply.json(Json.figures(Map.of("dropped", count))));
     }
 

@@ -99,6 +99,7 @@ public final class Endpoints {
         plugins();
         new ConfigEndpoints(changes).addTo(all);
         new BridgeEndpoints(queries, changes).addTo(all);
+        new QueueEndpoints(queries).addTo(all);
         new ClusterEndpoints(queries).addTo(all);
         new FigureEndpoints(queries, replicas, executor).addTo(all);
         new PrometheusEndpoints(queries).addTo(all);

@@ -6,7 +6,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.api.broker.TenantView;
-import org.rmqtt.http.api.http.Json;
 
 /** The usage of tenants as metrics. */
 public final class TenantFigures {
@@ -44,13 +43,7 @@ public final class TenantFigures {
     public static JsonArray meters(List<TenantView> tenants) {
         JsonArray meters = new JsonArray();
         for (TenantView tenant : largest(tenants, MAX_LABELS)) {
-            values(tenant)
-                    .forEach((name, value) -> meters.add(Json.of(
-                            "name", "rmqtt_tenant_" + name,
-                            "description", FigureHelp.of("tenant." + name),
-                            "type", "GAUGE",
-                            "tags", Map.of("tenant", tenant.name()),
-                            "values", Map.of("VALUE", value))));
+            new LabelledMeters("tenant", Map.of("tenant", tenant.name()), meters).gauges(values(tenant));
         }
         return meters;
     }

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.rmqtt.api.bridge.BridgeControl;
-import org.rmqtt.http.api.figures.FigureHelp;
+import org.rmqtt.http.api.figures.LabelledMeters;
 import org.rmqtt.http.api.http.ApiException;
 import org.rmqtt.http.api.http.Failures;
 import org.rmqtt.http.api.http.Json;
@@ -41,7 +41,9 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
                 CompletableFuture.completedFuture(
                         new JsonPrimitive(bridge.view().pauseKey()));
             case "bridge.drop" -> bridge.dropQueue().thenApply(JsonPrimitive::new);
-            case "bridge.letters" -> CompletableFuture.completedFuture(DeadLetterRows.of(node, bridge, with));
+            case "bridge.letters" ->
+                CompletableFuture.completedFuture(
+                        DeadLetterRows.of(node, bridge.deadLetters(DeadLetterRows.limit(with)), with));
             case "bridge.letters.retry" ->
                 CompletableFuture.completedFuture(new JsonPrimitive(
                         bridge.retryDeadLetters(with.get("letter").getAsString())));
@@ -81,25 +83,11 @@ public record BridgeActions(long node, Supplier<List<BridgeControl>> bridges, Pl
     /** The figures of each bridge, as {@link Prometheus#meter} takes them. */
     JsonArray meters() {
         JsonArray meters = new JsonArray();
-        views().forEach(view -> {
-            meters.add(meter(view, "up", view.state() == BridgeControl.State.CONNECTED ? 1 : 0, false));
-            view.gauges().forEach((name, value) -> meters.add(meter(view, name, value, false)));
-            view.counters().forEach((name, value) -> meters.add(meter(view, name, value, true)));
-        });
+        views().forEach(view -> new LabelledMeters(
+                        "bridge", Map.of("plugin", view.plugin(), "bridge", view.name()), meters)
+                .gauges(Map.of("up", view.state() == BridgeControl.State.CONNECTED ? 1L : 0L))
+                .gauges(view.gauges())
+                .counters(view.counters()));
         return meters;
-    }
-
-    private static JsonElement meter(BridgeControl.View view, String name, long value, boolean grows) {
-        return Json.GSON.toJsonTree(Map.of(
-                "name",
-                "rmqtt_bridge_" + name,
-                "description",
-                FigureHelp.of("bridge." + name),
-                "type",
-                grows ? "COUNTER" : "GAUGE",
-                "tags",
-                Map.of("plugin", view.plugin(), "bridge", view.name()),
-                "values",
-                Map.of(grows ? "COUNT" : "VALUE", value)));
     }
 }

@@ -2,25 +2,29 @@ package org.rmqtt.http.api.node;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import org.rmqtt.api.bridge.BridgeControl;
+import java.util.List;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.http.api.http.Json;
 
-/** The dead letters that one node has of a bridge, as JSON. */
+/** The dead letters that one node has of a bridge or a queue, as JSON. */
 final class DeadLetterRows {
     /** A response ends with the row that exceeds this size. */
     private static final int MAX_BYTES = 2 << 20;
 
     private DeadLetterRows() {}
 
-    static JsonArray of(long node, BridgeControl bridge, JsonObject query) {
+    /** How many of the oldest dead letters a query needs. */
+    static int limit(JsonObject query) {
+        return query.get("letter").getAsString().isEmpty() ? query.get("limit").getAsInt() : Integer.MAX_VALUE;
+    }
+
+    static JsonArray of(long node, List<DeadLetter> letters, JsonObject query) {
         String id = query.get("letter").getAsString();
         int maxPayload = query.get("max_payload").getAsInt();
         JsonArray rows = new JsonArray();
         long bytes = 0;
-        for (DeadLetter letter :
-                bridge.deadLetters(id.isEmpty() ? query.get("limit").getAsInt() : Integer.MAX_VALUE)) {
+        for (DeadLetter letter : letters) {
             if (bytes <= MAX_BYTES && (id.isEmpty() || id.equals(letter.id()))) {
                 rows.add(row(node, letter, maxPayload));
                 bytes += letter.message().topic().length()

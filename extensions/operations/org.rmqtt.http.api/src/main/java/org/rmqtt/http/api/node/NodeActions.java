@@ -39,6 +39,7 @@ public final class NodeActions {
     private final PluginActions plugins;
     private final AccessActions access;
     private final BridgeActions bridges;
+    private final QueueActions queues;
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
     private final Runnable drain;
@@ -57,6 +58,7 @@ public final class NodeActions {
             PluginActions plugins,
             AccessActions access,
             BridgeActions bridges,
+            QueueActions queues,
             Health health,
             Supplier<List<ListenerInfo>> listeners,
             Runnable drain,
@@ -68,6 +70,7 @@ public final class NodeActions {
         this.plugins = plugins;
         this.access = access;
         this.bridges = bridges;
+        this.queues = queues;
         this.health = health;
         this.listeners = listeners;
         this.drain = drain;
@@ -105,6 +108,12 @@ public final class NodeActions {
                         "bridge.letters",
                         "bridge.letters.retry",
                         "bridge.letters.purge" -> bridges.run(what, with);
+                case "queues",
+                        "queue.purge",
+                        "queue.delete",
+                        "queue.letters",
+                        "queue.letters.retry",
+                        "queue.letters.purge" -> queues.run(what, with);
                 case "nodes.give.up" -> giveUp(with);
                 case "drain" -> {
                     drain.run();
@@ -130,6 +139,7 @@ public final class NodeActions {
         json.add("node", node(stats));
         json.add("jvm", figures.jvm());
         json.add("bridges", bridges.meters());
+        json.add("queues", queues.meters());
         json.add("tenants", TenantFigures.meters(runtime.tenants()));
         return json;
     }

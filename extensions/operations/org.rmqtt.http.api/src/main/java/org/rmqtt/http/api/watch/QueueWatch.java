@@ -1,0 +1,69 @@
+package org.rmqtt.http.api.watch;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.queue.QueueControl;
+
+/** Finds the alarms of the work queues on this node. One thread at a time. */
+public final class QueueWatch {
+    private static final long MINUTE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+    /**
+     * What is known of a queue from the earlier checks.
+     *
+     * @param dropNanos when {@code dropped} last grew
+     * @param servedNanos when the queue was last empty or had a consumer
+     */
+    private record Sample(long dropped, long dropNanos, long servedNanos) {}
+
+    private Map<String, Sample> samples = Map.of();
+
+    /** The findings at a time of the monotonic clock. */
+    public List<Finding> check(List<QueueControl.View> queues, long nanos) {
+        List<Finding> found = new ArrayList<>();
+        Map<String, Sample> next = new HashMap<>();
+        for (QueueControl.View queue : queues) {
+            Sample sample = sample(queue, nanos);
+            next.put(queue.name(), sample);
+            List<String> problems = new ArrayList<>();
+            if (!queue.isConfigured()) {
+                problems.add(" is not configured but still collects messages; configure or delete it");
+            }
+            if (queue.isFull()) {
+                problems.add(" is full and rejects publishers");
+            }
+            if (nanos - sample.dropNanos < MINUTE_NANOS) {
+                problems.add(" has dropped messages in the last minute");
+            }
+            if (gauge(queue, "dead_letters") > 0) {
+                problems.add(" has dead letters; retry or purge them");
+            }
+            if (nanos - sample.servedNanos >= MINUTE_NANOS) {
+                problems.add(" has messages but no consumer");
+            }
+            problems.stream()
+                    .map(problem -> "queue " + queue.name() + problem)
+                    .forEach(text -> found.add(new Finding(text, "queue", queue.name(), text)));
+        }
+        samples = next;
+        return found;
+    }
+
+    private Sample sample(QueueControl.View queue, long nanos) {
+        long dropped = queue.counters().getOrDefault("dropped", 0L);
+        // drops before the first check may be of any age
+        Sample previous = samples.getOrDefault(queue.name(), new Sample(dropped, nanos - MINUTE_NANOS, nanos));
+        boolean isServed = gauge(queue, "messages") == 0 || gauge(queue, "consumers") > 0;
+        return new Sample(
+                dropped,
+                dropped > previous.dropped ? nanos : previous.dropNanos,
+                isServed ? nanos : previous.servedNanos);
+    }
+
+    private static long gauge(QueueControl.View queue, String name) {
+        return queue.gauges().getOrDefault(name, 0L);
+    }
+}
