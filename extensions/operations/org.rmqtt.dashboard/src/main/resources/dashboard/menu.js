@@ -13,6 +13,7 @@ import { listeners } from "/dashboard/pages/listeners.js";
 import { delayed, retained } from "/dashboard/pages/messages.js";
 import { overview } from "/dashboard/pages/overview.js";
 import { plugins } from "/dashboard/pages/plugins.js";
+import { queues } from "/dashboard/pages/queues.js";
 import { rules } from "/dashboard/pages/rules.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
 import { audit, tokens } from "/dashboard/pages/tokens.js";
@@ -25,7 +26,12 @@ const page = (title, draw, scope = "read") => ({ title, draw, scope });
 export const menu = [
   { overview: page("Overview", overview), alarms: page("Alarms", alarms) },
   { clients: page("Clients", clients), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
-  { topics: page("Topics", topics), retained: page("Retained messages", retained), delayed: page("Delayed messages", delayed) },
+  {
+    topics: page("Topics", topics),
+    retained: page("Retained messages", retained),
+    delayed: page("Delayed messages", delayed),
+    queues: page("Queues", queues),
+  },
   { trace: page("Trace", trace, "operate"), websocket: page("WebSocket client", websocket) },
   { users: page("Users", users), rules: page("Rules", rules), bans: page("Bans", bans) },
   {

@@ -16,6 +16,7 @@ export const heading = (text, ...values) => el("h2", {}, t(text, ...values));
 export const note = (text, ...values) => el("p", { class: "soft" }, t(text, ...values));
 export const warning = (text) => el("p", { class: "notice" }, text);
 export const badge = (tone, text) => el("span", { class: "badge " + tone }, text);
+export const loss = (count) => el("span", { class: count > 0 && "bad" }, number(count));
 export const actions = (...buttons) => el("div", { class: "actions" }, buttons);
 export const more = (isSo) => isSo && note("More results exist. Narrow your search.");
 export const yesOrNo = (isSo) => t(isSo ? "yes" : "no");

@@ -4,7 +4,7 @@ import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { button, risky, tell } from "/dashboard/forms.js";
 import { addBridge } from "/dashboard/pages/add-bridge.js";
-import { actions, badge, link, list, note } from "/dashboard/views.js";
+import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const TONES = { connected: "good", down: "bad" };
@@ -24,7 +24,6 @@ function buttons(row) {
 function card(row) {
   const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", node.node_id));
   const isOut = !row.plugin.includes("ingress") || row.sent + row.queue_messages > 0;
-  const loss = (count) => el("span", { class: count > 0 && "bad" }, number(count));
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
   return el(
     "article",

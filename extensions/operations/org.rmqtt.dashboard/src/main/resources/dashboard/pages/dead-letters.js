@@ -1,12 +1,14 @@
-// The dead letters of one bridge, with their reasons.
+// The dead letters of one bridge or work queue, with their reasons.
 import { call, get, may, withQuery } from "/dashboard/api.js";
 import { number, time } from "/dashboard/format.js";
 import { button, risky } from "/dashboard/forms.js";
 import { actions, clientLink, excerpt, keyed, link, note, PAGE, PAYLOAD_BYTES, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
-export async function deadLetters({ plugin, name }) {
-  const path = `/bridges/${encodeURIComponent(plugin)}/${encodeURIComponent(name)}/dead-letters`;
+export async function deadLetters({ plugin, queue, name = queue }) {
+  const page = queue ? "queues" : "bridges";
+  const owner = queue ? [name] : [plugin, name];
+  const path = `/${page}/${owner.map(encodeURIComponent).join("/")}/dead-letters`;
   const { items, total } = await get(path, { limit: 2 * PAGE, max_payload: PAYLOAD_BYTES });
   const retry = (verb, letter) => button(verb, () => call("PUT", withQuery(path + "/retry", { letter })));
   const purge = (verb, count, letter) =>
@@ -22,7 +24,7 @@ export async function deadLetters({ plugin, name }) {
       actions(retry("Retry", letter), purge("Delete", 1, letter)),
     ]);
   return [
-    actions(link(`${name} · ${plugin}`, "bridges"), total > 0 && [retry("Retry all"), purge("Delete all", total)]),
+    actions(link(`${name} · ${plugin ?? "rmqtt-queue"}`, page), total > 0 && [retry("Retry all"), purge("Delete all", total)]),
     total > items.length && note("The oldest {0} of {1} are shown.", number(items.length), number(total)),
     table(["Time", "Topic", "Payload", "From client", "Reason", ""], items.map(row)),
   ];

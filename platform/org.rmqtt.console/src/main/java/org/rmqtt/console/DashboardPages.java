@@ -40,6 +40,7 @@ public final class DashboardPages {
         PAGES.put("subscriptions", "Subscriptions and routes");
         PAGES.put("topics", "Topics");
         PAGES.put("retained", "Retained messages");
+        PAGES.put("queues", "Queues");
         PAGES.put("trace", "Trace");
         PAGES.put("bridges", "Bridges");
         PAGES.put("cluster", "Cluster");
