@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import org.rmqtt.bench.load.ProcessFolders;
 
@@ -29,9 +30,9 @@ public final class BenchCluster implements AutoCloseable {
         return Math.min(MOST_LOOPS, (Runtime.getRuntime().availableProcessors() + NODES - 1) / NODES);
     }
 
-    /** Three Raft nodes with the default settings. */
-    public static BenchCluster start(Path jar) throws IOException, InterruptedException {
-        return start(jar, "1g", shareOfProcessors(), "");
+    /** Three Raft nodes with the default settings and further plug-ins, given by their names and files. */
+    public static BenchCluster start(Path jar, Map<String, String> plugins) throws IOException, InterruptedException {
+        return start(RAFT, NODES, jar, "1g", shareOfProcessors(), "", plugins);
     }
 
     /** Three nodes that are members, with so many session loops each; keys are lines of the plug-in's file. */
@@ -42,21 +43,22 @@ public final class BenchCluster implements AutoCloseable {
     /** The same with any number of nodes, of one loop each. */
     static BenchCluster startMany(int count, Path jar, String heap, String keys)
             throws IOException, InterruptedException {
-        return start(RAFT, count, jar, heap, 1, keys);
+        return start(RAFT, count, jar, heap, 1, keys, Map.of());
     }
 
     /** Three nodes with either cluster plug-in. */
     static BenchCluster start(String plugin, Path jar, String heap, int loops, String keys)
             throws IOException, InterruptedException {
-        return start(plugin, NODES, jar, heap, loops, keys);
+        return start(plugin, NODES, jar, heap, loops, keys, Map.of());
     }
 
-    private static BenchCluster start(String plugin, int count, Path jar, String heap, int loops, String keys)
+    private static BenchCluster start(
+            String plugin, int count, Path jar, String heap, int loops, String keys, Map<String, String> plugins)
             throws IOException, InterruptedException {
         BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
         try {
             for (int id = 1; id <= count; id++) {
-                cluster.add(jar, id, heap).configure(plugin);
+                cluster.add(jar, id, heap).configure(plugin, plugins);
             }
             cluster.keys(keys);
             for (BenchNode node : cluster.nodes) {
@@ -81,7 +83,7 @@ public final class BenchCluster implements AutoCloseable {
         BenchCluster cluster = new BenchCluster(Files.createTempDirectory("rmqtt-bench"), loops);
         try {
             BenchNode node = cluster.add(jar, 1, heap);
-            node.configure(null);
+            node.configure(null, Map.of());
             node.launch();
             node.await(UP);
         } catch (IOException | InterruptedException | RuntimeException e) {

@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** One broker in a process of its own, with its files in one folder. */
 final class BenchNode {
@@ -68,9 +70,15 @@ final class BenchNode {
         throw new IOException("no free port");
     }
 
-    /** Writes the broker's file. */
-    void configure(String plugin) throws IOException {
+    /** Writes the broker's file, and those of further plug-ins. */
+    void configure(String plugin, Map<String, String> others) throws IOException {
         cluster = plugin;
+        for (Map.Entry<String, String> other : others.entrySet()) {
+            Files.writeString(folder.resolve("config/plugins/" + other.getKey() + ".toml"), other.getValue());
+        }
+        String startups = Stream.concat(Stream.ofNullable(plugin), others.keySet().stream())
+                .map(name -> '"' + name + '"')
+                .collect(Collectors.joining(", "));
         Files.writeString(
                 folder.resolve("config/rmqtt.toml"),
                 """
@@ -85,7 +93,7 @@ final class BenchNode {
                 plugins.dir = "plugins/"
                 plugins.default_startups = [%s]
                 """
-                        .formatted(id, loops, mqttPort, httpPort, plugin == null ? "" : '"' + plugin + '"'));
+                        .formatted(id, loops, mqttPort, httpPort, startups));
     }
 
     /** Writes the plug-in's file; in one step, since a running node looks at it at any time. */

@@ -103,8 +103,13 @@ record BrokerUnderTest(
 
         /** Three more nodes of the same build, which are started on the first call. */
         BenchCluster cluster() throws IOException {
+            return cluster(Map.of());
+        }
+
+        /** The same with further plug-ins, given by their names and files. */
+        BenchCluster cluster(Map<String, String> plugins) throws IOException {
             try {
-                cluster = cluster == null ? BenchCluster.start(home.resolve("run/target/rmqtt.jar")) : cluster;
+                cluster = cluster == null ? BenchCluster.start(home.resolve("run/target/rmqtt.jar"), plugins) : cluster;
                 return cluster;
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -71,6 +71,7 @@ final class Brokers {
                                     "",
                                     "rmqtt-bridge-egress-sql",
                                     "")));
+                case "rmqtt-queue", "rmqtt-queue-512m" -> brokers.add(rmqtt(name, port, QueueWorkloads.PLUGINS));
                 case "rmqtt-rewrite" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-topic-rewrite", rewrites())));
                 case "rmqtt-acl" -> brokers.add(rmqtt(name, port, Map.of("rmqtt-acl", rules())));
                 case "rmqtt-tls", "rmqtt-small", "rmqtt-cold", "rmqtt-new", "rmqtt-transports" ->
@@ -180,6 +181,9 @@ final class Brokers {
                 isSmall ? "small" : "",
                 "RMQTT_JAVA_OPTS",
                 isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap)));
+        if (name.endsWith("-512m")) {
+            environment.put("RMQTT_JAVA_OPTS", "-Xmx512m");
+        }
         if (Set.of("rmqtt-cold", "rmqtt-new").contains(variant(name))) {
             environment.put("RMQTT_CLASS_ARCHIVE", "");
         }

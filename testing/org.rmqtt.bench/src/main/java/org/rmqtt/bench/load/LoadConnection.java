@@ -24,6 +24,7 @@ final class LoadConnection {
     private final byte[] topic;
     private final int qos;
     private int nextPacketId = 1;
+    private boolean isHung;
 
     /** Connects; a publisher has a topic, a receiver a filter. */
     LoadConnection(LoadEvents run, Selector selector, InetSocketAddress address, String clientId, String topic, int qos)
@@ -73,6 +74,11 @@ final class LoadConnection {
     /** One packet with all filters. */
     void subscribe(List<String> filters, int subscribeQos) throws IOException {
         write(Frames.subscribe(1, subscribeQos, filters));
+    }
+
+    /** From now on it acknowledges no message. */
+    void hang() {
+        isHung = true;
     }
 
     void write(byte[] bytes) throws IOException {
@@ -199,7 +205,10 @@ final class LoadConnection {
         int topicLength = in.getShort() & 0xFFFF;
         in.position(in.position() + topicLength);
         if (deliveredQos > 0) {
-            ack(deliveredQos == 1 ? Frames.PUBACK : Frames.PUBREC, in.getShort());
+            int packetId = in.getShort();
+            if (!isHung) {
+                ack(deliveredQos == 1 ? Frames.PUBACK : Frames.PUBREC, packetId);
+            }
         }
         if (end - in.position() >= 8) {
             run.received(in.getLong());
