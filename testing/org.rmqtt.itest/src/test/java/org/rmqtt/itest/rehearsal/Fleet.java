@@ -15,21 +15,24 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
-/** The traffic: in each tenant, publishers with QoS 1 and 2, a subscriber, an offline session and a shared group. */
+/** The traffic: in each tenant, publishers with QoS 1 and 2, a subscriber, an offline session and a shared group. One tenant also has the consumers of a work queue. */
 final class Fleet implements AutoCloseable {
     final List<Publisher> publishers = new ArrayList<>();
     final List<Subscriber> subscribers = new ArrayList<>();
     /** Subscribes on the remote broker. */
     final Subscriber remote;
 
+    /** Those subscribers that read the work queue; none on the previous release. */
+    final List<Subscriber> consumers = new ArrayList<>();
+
     private final List<Subscriber> sleepers = new ArrayList<>();
+    private final Set<String> processed = ConcurrentHashMap.newKeySet();
+    private final Callable<Socket> consumerDialer;
+    private int consumersAdded;
 
     Fleet(Site site) {
-        AtomicInteger next = new AtomicInteger();
-        Callable<Socket> roundRobin = () -> {
-            List<Node> nodes = List.copyOf(site.nodes);
-            return nodes.get(next.getAndIncrement() % nodes.size()).dial();
-        };
+        Callable<Socket> roundRobin = roundRobin(site);
+        consumerDialer = roundRobin(site);
         for (String tenant : Production.TENANTS) {
             Set<String> group = ConcurrentHashMap.newKeySet();
             for (int i = 1; i <= 2; i++) {
@@ -49,6 +52,37 @@ final class Fleet implements AutoCloseable {
                 () -> new Socket(site.containers.address(Site.REMOTE_BROKER), 1883));
     }
 
+    private static Callable<Socket> roundRobin(Site site) {
+        AtomicInteger next = new AtomicInteger();
+        return () -> {
+            List<Node> nodes = List.copyOf(site.nodes);
+            return nodes.get(next.getAndIncrement() % nodes.size()).dial();
+        };
+    }
+
+    /** Connects a consumer with a new client id to the next node. */
+    void addConsumer() {
+        Subscriber consumer =
+                new Subscriber("acme", "consumer" + ++consumersAdded, "$queue/jobs", 1, processed, consumerDialer);
+        consumers.add(consumer);
+        subscribers.add(consumer);
+        consumer.start();
+        until(consumer + " has subscribed", consumer::isSubscribed);
+    }
+
+    void removeConsumer(Subscriber consumer) {
+        consumer.close();
+        consumers.remove(consumer);
+        subscribers.remove(consumer);
+    }
+
+    /** For a queue that is created under traffic: it need not have the messages that were sent before. */
+    void excuseEarlierMessages() {
+        publishers.forEach(publisher -> IntStream.rangeClosed(0, publisher.acknowledged())
+                .mapToObj(publisher::payload)
+                .forEach(processed::add));
+    }
+
     /** The clients of the deployment. */
     List<Device> devices() {
         return Stream.<Device>concat(publishers.stream(), subscribers.stream()).toList();
@@ -59,7 +93,7 @@ final class Fleet implements AutoCloseable {
     }
 
     void start() {
-        receivers().forEach(Device::start);
+        receivers().filter(receiver -> !consumers.contains(receiver)).forEach(Device::start);
         until("all have subscribed", () -> receivers().allMatch(Subscriber::isSubscribed));
         sleepers.forEach(sleeper -> sleeper.setEnabled(false));
         publishers.forEach(Device::start);

@@ -68,6 +68,9 @@ final class Model {
         }
         awaitBridges(asked);
         fleet.checkDelivery();
+        if (!fleet.consumers.isEmpty()) {
+            eventually("the work queues", () -> checkQueues(asked));
+        }
         checkRetained(asked);
         eventually("the lists of the API", () -> checkLists(asked));
         eventually("the alarms", () -> assertThat(
@@ -87,6 +90,28 @@ final class Model {
                         .flatMap(bridge -> bridge.getAsJsonArray("nodes").asList().stream())
                         .filter(node -> node.toString().contains("\"state\":\"connected\"")))
                 .hasSize(enabled));
+    }
+
+    /** Every node has both queues, exactly one dispatches each, and another tenant cannot consume from them. */
+    private void checkQueues(Node asked) throws Exception {
+        List<JsonObject> queues = asked.rows("/queues");
+        assertThat(queues)
+                .extracting(queue -> queue.get("name").getAsString() + " " + queue.get("consumers") + " "
+                        + queue.get("dead_letters"))
+                .as("name, consumers and dead letters")
+                .containsExactly("jobs " + fleet.consumers.size() + " 0", "strict 0 0");
+        for (JsonObject queue : queues) {
+            assertThat(queue.getAsJsonArray("nodes").asList())
+                    .hasSameSizeAs(site.nodes)
+                    .filteredOn(node ->
+                            !node.getAsJsonObject().get("dispatching_node").isJsonNull())
+                    .hasSize(1);
+        }
+        try (Peer stranger = asked.login(Peer.of(4, "checker"), "globex")) {
+            assertThat(stranger.subscribe("$queue/jobs", 1))
+                    .as("SUBACK for another tenant's queue")
+                    .isEqualTo(0x80);
+        }
     }
 
     private void checkMembers(Node asked) throws Exception {

@@ -61,6 +61,9 @@ final class NodeSteps {
             });
             stage.fleet().checkDelivery();
         }
+        if (stage.fleet().consumers.isEmpty()) {
+            QueueSteps.introduce(stage);
+        }
     }
 
     static void replaceDisk(Stage stage) throws Exception {

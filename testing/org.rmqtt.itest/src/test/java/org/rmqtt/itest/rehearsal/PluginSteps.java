@@ -14,7 +14,7 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 final class PluginSteps {
     private static final List<String> CLUSTER_BUNDLES = List.of("org.rmqtt.cluster.raft", "org.rmqtt.cluster.grpc");
     private static final List<String> STOPPABLE =
-            List.of("org.rmqtt.bridge.mqtt", "org.rmqtt.sys.topic", "org.rmqtt.session.storage");
+            List.of("org.rmqtt.bridge.mqtt", "org.rmqtt.sys.topic", "org.rmqtt.queue", "org.rmqtt.session.storage");
     private static final List<String> SECURITY = List.of("org.rmqtt.auth.file", "org.rmqtt.acl", "org.rmqtt.tenants");
 
     private PluginSteps() {}
@@ -74,7 +74,7 @@ final class PluginSteps {
         update(stage, stage.anyNode(), bundle);
     }
 
-    private static void update(Stage stage, Node node, String bundle) throws Exception {
+    static void update(Stage stage, Node node, String bundle) throws Exception {
         stage.bystander().during(node, () -> {
             node.exec("rmqttd shell update " + bundle + " "
                     + BrokerProcess.bundle(bundle).toUri());

@@ -12,6 +12,7 @@ final class Production {
     static final String HTTP_API = "rmqtt-http-api";
     static final String SYS_TOPIC = "rmqtt-sys-topic";
     static final String BRIDGE = "rmqtt-bridge-egress-mqtt";
+    static final String QUEUE = "rmqtt-queue";
     /** All credentials contain this, so that the logs can be searched for them. */
     static final String MARKER = "confidential";
 
@@ -29,6 +30,31 @@ final class Production {
             "listener.tcp.external.allow_anonymous", "false",
             "listener.tls.external.allow_anonymous", "false",
             "listener.ws.external.allow_anonymous", "false");
+
+    /** The fleet's consumers read the first queue. The second one gets messages only from the step that makes dead letters. */
+    static final List<Map<String, Object>> QUEUES = List.of(
+            Map.of(
+                    "name",
+                    "jobs",
+                    "tenant",
+                    "acme",
+                    "topic_filter",
+                    "data/#",
+                    "ack_timeout",
+                    "5s",
+                    "max_deliveries",
+                    50),
+            Map.of(
+                    "name",
+                    "strict",
+                    "tenant",
+                    "globex",
+                    "topic_filter",
+                    "strict/#",
+                    "retry_delay",
+                    "10ms",
+                    "max_deliveries",
+                    2));
 
     /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
     final Map<String, String> general = new TreeMap<>(
@@ -58,6 +84,16 @@ final class Production {
                 remote.topic = "data/bridged"
                 """
                         .formatted(remoteBroker));
+    }
+
+    /** Not for the previous release, which has no such plug-in. */
+    void addQueues() {
+        StringBuilder toml = new StringBuilder();
+        for (Map<String, Object> queue : QUEUES) {
+            toml.append("[[queues]]\n");
+            new TreeMap<>(queue).forEach((key, value) -> toml.append(key + " = " + quote(value) + "\n"));
+        }
+        plugins.put(QUEUE, toml.toString());
     }
 
     static String user(String tenant) {

@@ -17,6 +17,8 @@ final class Subscriber extends Device {
     private final int qos;
     private final Set<Integer> unreleased = new HashSet<>();
     private volatile boolean isSubscribed;
+    private volatile boolean isHung;
+    private volatile boolean holdsMessages;
 
     Subscriber(String tenant, String id, String filter, int qos, Set<String> received, Callable<Socket> dialer) {
         super(tenant, id, dialer);
@@ -29,12 +31,24 @@ final class Subscriber extends Device {
         return isSubscribed;
     }
 
+    /** From now on it stays connected, but neither records nor acknowledges messages. */
+    void hang() {
+        isHung = true;
+    }
+
+    /** Whether it has received a message while it was hung. */
+    boolean holdsMessages() {
+        return holdsMessages;
+    }
+
     @Override
     void work(Peer connection) throws IOException {
         isSubscribed = isSubscribed || connection.subscribe(filter, qos) == qos;
         while (isSubscribed) {
             RawClient.Packet packet = connection.raw().read();
-            if (packet.type() == 6) {
+            if (isHung) {
+                holdsMessages = true;
+            } else if (packet.type() == 6) {
                 unreleased.remove(packet.shortAt(0));
                 connection.ack(7, packet.shortAt(0), 0);
             } else {
