@@ -99,6 +99,7 @@ public final class Subscribing {
         SessionServices services = session.context().services();
         Command.Unsubscribe command = new Command.Unsubscribe(
                 services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
+        session.residence().markUnsubscribed();
         services.log().submit(command, reply -> session.loop().execute(() -> then.accept(reply)));
     }
 
@@ -135,7 +136,8 @@ public final class Subscribing {
      * @param index the index of the command
      */
     static void replay(Session session, Command.Filter filter, CommandReply.Grant grant, long index) {
-        if (grant == CommandReply.Grant.LIMIT_REACHED) {
+        if (grant == CommandReply.Grant.LIMIT_REACHED
+                || session.context().delivery().routing().readsQueue(filter.filter())) {
             return;
         }
         int handling = filter.options().retainHandling();

@@ -26,6 +26,7 @@ import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
 import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.topic.DirectTopics;
 
 /**
@@ -386,6 +387,11 @@ public final class LoopDelivery {
         return lookup.look(topic).match();
     }
 
+    /** The group of a shared filter, or null. Unlike {@link #find}, it may be called while a message is being routed. */
+    SharedGroup group(TopicFilter filter) {
+        return routing.current().group(filter);
+    }
+
     Forwarder forwarder() {
         return forwarder;
     }
@@ -404,6 +410,14 @@ public final class LoopDelivery {
     public boolean has(LocalClient client, TopicFilter filter) {
         assert loop.isInside();
         return routing.current().has(client, filter);
+    }
+
+    /** Whether a topic is routed to a client of this loop, shared subscriptions aside. It scans the subscribers of that topic. */
+    public boolean isRouted(String topic, LocalClient client) {
+        assert loop.isInside();
+        List<FilterRoutes> matched = new ArrayList<>();
+        routing.current().match(topic, matched::add);
+        return matched.stream().anyMatch(routes -> routes.local().has(client));
     }
 
     /** The backpressure for the publisher of the message that was routed last: from other loops, and from the lanes that it took. */

@@ -18,11 +18,11 @@ import org.rmqtt.core.session.LeaseWindow;
 /** The connection to the session of a work queue. Its MQTT window is 0: messages leave the session only as leases. */
 final class LeaseConnection extends FeedConnection {
     private final IntSupplier window;
+    private final long maxBytes;
     private final Consumer<List<WorkQueue.Lease>> reader;
     private final Queue<LeaseWindow.Slot> acknowledged = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean isScheduled = new AtomicBoolean();
     private List<WorkQueue.Lease> batch = new ArrayList<>();
-    private volatile boolean isFull;
 
     private final class Lease implements WorkQueue.Lease {
         private final LeaseWindow.Slot slot;
@@ -56,10 +56,12 @@ final class LeaseConnection extends FeedConnection {
             FeedSettings settings,
             Set<String> filters,
             IntSupplier window,
+            long maxBytes,
             Consumer<List<WorkQueue.Lease>> reader,
             Runnable whenChanged) {
         super(loop, 0, settings, filters, unused -> {}, whenChanged);
         this.window = window;
+        this.maxBytes = maxBytes;
         this.reader = reader;
     }
 
@@ -83,9 +85,8 @@ final class LeaseConnection extends FeedConnection {
         for (LeaseWindow.Slot slot = acknowledged.poll(); slot != null; slot = acknowledged.poll()) {
             leases.acknowledge(slot);
         }
-        leases.open(isFlowing() ? window.getAsInt() : 0, this::leased);
+        leases.open(isFlowing() ? window.getAsInt() : 0, maxBytes, this::leased);
         session().outbound().drain();
-        isFull = session().rejectsPublishers();
     }
 
     private void leased(LeaseWindow.Slot slot) {
@@ -99,11 +100,6 @@ final class LeaseConnection extends FeedConnection {
         List<WorkQueue.Lease> leases = batch;
         batch = new ArrayList<>();
         read(() -> reader.accept(leases));
-    }
-
-    /** Any thread. */
-    boolean isFull() {
-        return isFull;
     }
 
     @Override

@@ -10,6 +10,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.memory.StateWeight;
@@ -154,10 +155,19 @@ public final class RoutingTable implements StateObserver {
         return routes == null ? null : routes.group(filter.filter(), filter.group());
     }
 
+    /** Whether the subscribers of a filter get their messages from a work queue; any thread. */
+    public boolean readsQueue(TopicFilter filter) {
+        SharedGroup group = filter.isShared() ? group(filter) : null;
+        return group == null
+                ? filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX)
+                : group.readsQueue();
+    }
+
     /** The sessions that reject publishers; any thread. */
     public FullSessions full() {
         return full;
     }
+
 
     /** Whether a client of this node subscribes to a filter; on the client's loop. */
     public boolean has(LocalClient client, TopicFilter filter) {
@@ -469,7 +479,8 @@ public final class RoutingTable implements StateObserver {
         TopicFilter filter = subscription.filter();
         if (filter.isShared()) {
             routes.groupOrNew(filter.group())
-                    .put(new SharedGroup.Member(client, client.owner().id(), local, filter, subscription.options()));
+                    .put(new SharedGroup.Member(
+                            client, client.owner().id(), local, filter, subscription.options(), new AtomicLong()));
         } else if (local == null) {
             routes.addRemote((RemoteNode) route);
         } else {

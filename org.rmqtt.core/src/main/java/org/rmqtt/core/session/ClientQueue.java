@@ -107,6 +107,11 @@ final class ClientQueue implements Iterable<Queued> {
         return near.size() + (far == null ? 0 : far.unread() + far.late.size());
     }
 
+    /** How many have QoS 1 or 2. */
+    int acknowledgedSize() {
+        return size() - near.qos0Count() - (far == null ? 0 : far.late.qos0Count());
+    }
+
     /** Of topics and payloads. */
     long bytes() {
         return near.bytes() + (far == null ? 0 : far.bytes + far.late.bytes());
@@ -144,6 +149,9 @@ final class ClientQueue implements Iterable<Queued> {
                 && (entry.qos() == QoS.AT_MOST_ONCE || !outbound.rejectsWhenFull())) {
             if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
+                return false;
+            }
+            if (outbound.redirect(entry)) {
                 return false;
             }
             dropOldest();

@@ -142,10 +142,7 @@ public final class InflightMessages {
                 && !session().inbox().isCommitted();
     }
 
-    /**
-     * Puts a QoS 2 message in flight, where nothing drops it, and sends it after the next commit. It goes out as a retransmission, like
-     * one that recovery has found in flight.
-     */
+    /** Puts a QoS 2 message in flight, where nothing drops it, and sends it after the next commit. */
     void reserve(Inflight inflight) {
         assert isStarved() && resend == null;
         commitWaits = 0;
@@ -154,6 +151,7 @@ public final class InflightMessages {
         outbound.memory().sent(inflight);
         resend = new ArrayDeque<>(List.of(inflight));
         inflight.isReserved = true;
+        inflight.isUnsent = true;
         session().inbox().whenCommitted(() -> {
             inflight.isReserved = false;
             outbound.drain();
@@ -266,6 +264,10 @@ public final class InflightMessages {
 
     /** False if the message is too large for the client, or withheld, which null stands for. */
     private boolean repeat(Inflight inflight, Message shown) {
+        // [MQTT5-4.3.3-2]; only a delivery that has begun may continue after the message has expired
+        boolean dup = !inflight.isUnsent
+                || inflight.message.isExpired(session().context().env().currentTimeMillis());
+        inflight.isUnsent = false;
         return shown != null
                 && outbound.connection()
                         .publish(
@@ -273,7 +275,7 @@ public final class InflightMessages {
                                 null,
                                 inflight.qos,
                                 inflight.retain,
-                                true,
+                                dup,
                                 inflight.packetId,
                                 inflight.subscriptionIds);
     }

@@ -57,6 +57,8 @@ public final class Session implements LocalClient {
     private long commandNumber;
     private int subscriptions;
     private volatile Leaving leaving;
+    /** Null unless a connection has taken the session over while a will was pending. */
+    private DiscardedWills discardedWills;
 
     private ClientInfo client;
     private ClientInfo localClient;
@@ -119,6 +121,11 @@ public final class Session implements LocalClient {
     }
 
     @Override
+    public boolean isFull() {
+        return outbound.isFull();
+    }
+
+    @Override
     public boolean takes(long index) {
         return residence.takes(index);
     }
@@ -171,7 +178,7 @@ public final class Session implements LocalClient {
         }
         long number = journal.node().sessionOf(clientId, epoch);
         if (replicas != null) {
-            inbox.log().records().attachAsSource();
+            inbox.log().records().attachAsPrimary();
             replicas.journalChanged();
         } else if (number != SessionNumbers.NOT_KEPT && inbox.isPersistent()) {
             inbox.log().records().assign(Owner.ofSession(number));
@@ -568,7 +575,11 @@ public final class Session implements LocalClient {
     /** A message that follows the client, because its previous node has not acknowledged it; {@code share} may be null. */
     public void deliverFollowing(Message message, QoS qos, boolean retain, int[] ids, Share share) {
         assert loop().isInside();
-        if (!isEnded() && isNew(message, share, true)) {
+        // a sender that lags behind the log has matched the subscriptions as of the move [MQTT-3.10.4-2]
+        boolean isUnsubscribed = share == null
+                && residence.mayLackSubscriptions()
+                && !context.delivery().isRouted(message.topic(), this);
+        if (!isEnded() && !isUnsubscribed && isNew(message, share, true)) {
             outbound.accept(message, qos, retain, ids, null, share);
         }
     }
@@ -592,8 +603,21 @@ public final class Session implements LocalClient {
         if (connection != null) {
             letGo().loseSession(ReasonCode.SESSION_TAKEN_OVER, "another connection uses the client id");
         }
+        if (!context.services().wills().isOwed(clientId, newEpoch)) {
+            discardedWills = null;
+        } else if (newEpoch != epoch && hasDiscardedWill(epoch)) {
+            discardedWills = discardedWills == null ? new DiscardedWills() : discardedWills;
+            discardedWills.add(epoch);
+        }
         epoch = newEpoch;
         commandNumber = 0;
+    }
+
+    /** Whether the connection of an epoch is known to have ended without a will. */
+    boolean hasDiscardedWill(long itsEpoch) {
+        return itsEpoch == epoch
+                ? leaving != null && !leaving.sendWill()
+                : discardedWills != null && discardedWills.contains(itsEpoch);
     }
 
     /** A client is connected to the session; what its CONNECT says is kept for operators. */

@@ -15,7 +15,6 @@ import org.rmqtt.api.connection.Negotiated;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.MqttPacket;
@@ -180,7 +179,7 @@ final class SimConnection implements Connection {
             boolean dup,
             int packetId,
             int[] subscriptionIds) {
-        send(new Publish(message.topic(), message.payload(), qos, retain, dup, packetId, MessageProperties.NONE));
+        send(new Publish(message.topic(), message.payload(), qos, retain, dup, packetId, message.properties()));
         return true;
     }
 
