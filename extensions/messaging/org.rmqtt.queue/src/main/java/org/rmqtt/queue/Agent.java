@@ -72,10 +72,6 @@ final class Agent {
         this.flushSoon = flushSoon;
     }
 
-    int consumers() {
-        return members.size();
-    }
-
     void tick() {
         flush();
         updateMembers();

@@ -87,6 +87,11 @@ final class Dispatcher {
         jobs.tick(ticks.now());
     }
 
+    /** The consumers on all nodes. */
+    int workers() {
+        return workers;
+    }
+
     int inFlight() {
         return inFlight;
     }

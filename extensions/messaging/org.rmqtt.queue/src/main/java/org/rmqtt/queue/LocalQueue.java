@@ -152,13 +152,14 @@ final class LocalQueue {
 
     private void flush() {
         agent.flush();
-        consumers = agent.consumers();
         if (dispatching == null) {
             inFlight = 0;
+            consumers = 0;
             store.setWindow(0);
         } else {
             dispatching.links.flush();
             inFlight = dispatching.dispatcher.inFlight();
+            consumers = dispatching.dispatcher.workers();
             store.setWindow(dispatching.dispatcher.wantedLeases());
         }
     }
