@@ -177,9 +177,14 @@ public final class FeedQueue {
             if (!isOld && unwanted == 0 && !isTooLarge()) {
                 return true;
             }
-            Queued qos0 = isOld || unwanted > 0 ? null : queue.takeQos0();
-            pushedOut();
-            outbound.drop(qos0 == null ? queue.take() : qos0, isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
+            if (unwanted > 0) {
+                // an operator has asked for it, so it is no overflow, and raises no alarm
+                unwanted--;
+                outbound.missed(queue.take());
+            } else {
+                Queued qos0 = isOld ? null : queue.takeQos0();
+                outbound.drop(qos0 == null ? queue.take() : qos0, isOld ? DropReason.EXPIRED : DropReason.QUEUE_FULL);
+            }
         }
         if (!isPruningLater) {
             isPruningLater = true;

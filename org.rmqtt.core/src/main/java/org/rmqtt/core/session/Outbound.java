@@ -465,7 +465,8 @@ public final class Outbound {
         }
     }
 
-    private void missed(Queued entry) {
+    /** Discards a message without reporting a drop to the metrics and listeners. */
+    void missed(Queued entry) {
         if (feed != null) {
             feed.dropped(1);
         }
