@@ -1,5 +1,8 @@
 package org.rmqtt.queue;
 
+import java.util.TreeMap;
+import java.util.function.Function;
+import org.rmqtt.api.plugin.PluginFigures;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -22,9 +25,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code rmqtt-queue}. Its interceptor has the lowest ranking, so that it sees filters after they are rewritten. */
-@Component(name = "org.rmqtt.queue", immediate = true, service = Readiness.class)
+@Component(name = "org.rmqtt.queue", immediate = true, service = {Readiness.class, PluginFigures.class})
 @Designate(ocd = QueueConfig.class)
-public final class QueuePlugin implements Readiness {
+public final class QueuePlugin implements Readiness, PluginFigures {
     private static final Logger LOG = LoggerFactory.getLogger(QueuePlugin.class);
 
     private final Queues queues;
@@ -69,6 +72,24 @@ public final class QueuePlugin implements Readiness {
     @Override
     public String plugin() {
         return QueueControl.PLUGIN;
+    }
+
+    @Override
+    public Map<String, Long> counters() {
+        return totals(QueueControl.View::counters);
+    }
+
+    @Override
+    public Map<String, Long> gauges() {
+        return totals(QueueControl.View::gauges);
+    }
+
+    private Map<String, Long> totals(Function<QueueControl.View, Map<String, Long>> metrics) {
+        Map<String, Long> totals = new TreeMap<>();
+        for (QueueControl.View queue : queues.queues()) {
+            metrics.apply(queue).forEach((name, value) -> totals.merge("queues." + name, value, Long::sum));
+        }
+        return totals;
     }
 
     /** The queues are open, and the broker subscribes them before the listeners open. */

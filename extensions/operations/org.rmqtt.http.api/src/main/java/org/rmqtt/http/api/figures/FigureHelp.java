@@ -28,6 +28,9 @@ public final class FigureHelp {
     private FigureHelp() {}
 
     public static String of(String figure) {
+        if (figure.startsWith("queues.")) {
+            return of("queue" + figure.substring(figure.indexOf('.'))) + "; total of all work queues";
+        }
         String known = TEXTS.getProperty(
                 figure.startsWith("bridge.") ? "bridge" + figure.substring(figure.lastIndexOf('.')) : figure);
         if (known != null) {
