@@ -101,31 +101,17 @@ class ClusterFeedTest extends ClusterScenario {
     }
 
     @Seeded
-    void noMessageIsMissedWhileTheReadingNodeLeavesSlowly(long seed) {
+    void aNodeThatIsLeavingDoesNotReplaceTheCommonQueueWithItsOwn(long seed) {
         create(seed, SimCluster.Settings.of(3)).start();
         openPaused(1, FeedSettings.of("f", "t"));
-        Feed next = openPaused(2, FeedSettings.of("f", "t"));
-        SimClient publisher = persistent("publisher", 3);
-        // the node waits for this client's acknowledgements
-        SimClient deaf = persistent("deaf", 1);
-        subscribe(deaf, "t", QoS.AT_LEAST_ONCE);
-        deaf.turnDeaf();
-        List<String> texts = IntStream.range(0, 100).mapToObj(Integer::toString).toList();
+        // its first step waits for the applier, while its commands still reach the log
+        cluster.node(1).applier().setStalled(true);
 
-        for (String text : texts) {
-            publisher.publish("t", text, QoS.AT_LEAST_ONCE);
-            cluster.scheduler().runFor(20);
-            if (text.equals("5")) {
-                cluster.node(1).stopPlugin(true);
-            }
-        }
+        cluster.node(1).stopPlugin();
+        settle();
 
-        next.setPaused(false);
-        List<String> read = new ArrayList<>();
-        while (!read.contains("99")) {
-            nextBatch().messages().forEach(message -> read.add(SimClient.text(message.payload())));
-        }
-        assertThat(read).containsAll(texts);
+        assertThat(broker(1).cluster().isLeaving()).isTrue();
+        assertThat(await(runtime(2).owner("$rmqtt/feed/1/f"))).isZero();
     }
 
     @Seeded
