@@ -15,6 +15,7 @@
 
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.jetbrains</groupId><artifactId>annotations</artifactId></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.queue</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.core</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic.tree</artifactId><version>${project.version}</version></dependency>

@@ -1,6 +1,5 @@
 package org.rmqtt.core.feed;
 
-import org.rmqtt.core.routing.RoutingTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -26,6 +25,7 @@ import org.rmqtt.api.queue.WorkQueue;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.cluster.Cluster;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;

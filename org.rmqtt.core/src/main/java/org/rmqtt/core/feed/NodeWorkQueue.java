@@ -62,7 +62,8 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
 
     @Override
     public boolean isOwnedBy(long node) {
-        return feeds.routing().isOwner(node, InnerIds.feed(0, name())) || feeds.routing().isOwner(node, InnerIds.feed(node, name()));
+        return feeds.routing().isOwner(node, InnerIds.feed(0, name()))
+                || feeds.routing().isOwner(node, InnerIds.feed(node, name()));
     }
 
     @Override

@@ -91,16 +91,16 @@ final class QueueCheck {
                 String text = each.message().text();
                 String key = keyOf(each.message().topic());
                 String before = lastProcessed.get(key);
-                if (before != null && firstDelivered.getOrDefault(text, Scheduler.NEVER) < processed.get(before)) {
+                long beforeMillis = before == null ? 0 : processed.getOrDefault(before, 0L);
+                if (firstDelivered.getOrDefault(text, Scheduler.NEVER) < beforeMillis) {
                     return Optional.of("order: " + text + " was delivered before " + before + " was processed");
                 }
                 // a first attempt may have been refused, and its answer lost
                 boolean mayBeLate = each.isRetransmitted() && publisher.isMqtt5();
                 if (each.isAcknowledged()
                         && !mayBeLate
-                        && processed.containsKey(text)
                         && !deadLetters.contains(text)
-                        && (before == null || processed.get(text) > processed.get(before))) {
+                        && processed.getOrDefault(text, 0L) > beforeMillis) {
                     lastProcessed.put(key, text);
                 }
             }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
@@ -64,7 +65,7 @@ final class QueueWorkload {
         final int workMillis = dice.pick(List.of(1, 20, 300));
 
         /** The connection on which it answers nothing; null if there is none. */
-        SimClient.Visit hung;
+        SimClient.@Nullable Visit hung;
 
         Worker() {
             if (!dice.oneIn(4)) {

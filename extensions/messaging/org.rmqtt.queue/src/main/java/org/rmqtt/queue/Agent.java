@@ -1,6 +1,5 @@
 package org.rmqtt.queue;
 
-import java.util.function.LongPredicate;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -14,6 +13,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.LongPredicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.queue.QueueConsumer;
@@ -60,7 +60,9 @@ final class Agent {
 
     Agent(
             QueueDefinition definition,
-            WorkQueues core, LongPredicate mayDispatch, Link.Context context,
+            WorkQueues core,
+            LongPredicate mayDispatch,
+            Link.Context context,
             QueueCounters counters,
             Executor loop,
             Runnable flushSoon) {
@@ -84,7 +86,10 @@ final class Agent {
     }
 
     private void closeStale() {
-        links.values().stream().filter(link -> link.hasTimedOut() || !mayDispatch.test(link.node())).toList().forEach(this::close);
+        links.values().stream()
+                .filter(link -> link.hasTimedOut() || !mayDispatch.test(link.node()))
+                .toList()
+                .forEach(this::close);
     }
 
     private void updateMembers() {
@@ -200,7 +205,7 @@ final class Agent {
             Message message = messages.next();
             Member member = membersById.get(entry.first());
             if (member == null) {
-                link.add(Frame.Op.END, entry.id(), Outcome.UNSENT.ordinal(), 0);
+                link.add(Frame.Op.END, entry.id(), Frame.OUTCOMES.indexOf(Outcome.UNSENT), 0);
             } else {
                 Handover handover = new Handover(link, entry, message, member, timeoutAt, this::ended);
                 active.add(handover);
@@ -224,7 +229,7 @@ final class Agent {
                 // first, or the message would be sent to it again
                 remove(next.handover.member.consumer);
             }
-            next.handover.link.add(Frame.Op.END, next.handover.id, next.outcome.ordinal(), 0);
+            next.handover.link.add(Frame.Op.END, next.handover.id, Frame.OUTCOMES.indexOf(next.outcome), 0);
         }
         links.values().forEach(Link::flush);
     }

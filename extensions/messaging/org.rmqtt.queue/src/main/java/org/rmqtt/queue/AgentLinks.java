@@ -19,8 +19,6 @@ import org.rmqtt.queue.Dispatcher.Assignment;
  * deliveries back, only when their node reports {@link Frame.Op#CLEAR} or is down, or when {@code ack_timeout} has passed.
  */
 final class AgentLinks {
-    private static final List<Outcome> OUTCOMES = List.of(Outcome.values());
-
     private final QueueDefinition definition;
     private final Link.Context context;
     private final Dispatcher dispatcher;
@@ -123,7 +121,8 @@ final class AgentLinks {
             case LEAVE -> dispatcher.leave(requireNonNull(peer.workers.remove(entry.id())));
             case TIMEOUT -> dispatcher.timedOut(requireNonNull(peer.assignments.get(entry.id())), entry.first() == 1);
             case END ->
-                dispatcher.ended(requireNonNull(peer.assignments.remove(entry.id())), OUTCOMES.get(entry.first()));
+                dispatcher.ended(
+                        requireNonNull(peer.assignments.remove(entry.id())), Frame.OUTCOMES.get(entry.first()));
             case CLEAR -> peer.isClear = true;
             case DELIVER -> throw new IllegalArgumentException("an agent does not deliver");
         }

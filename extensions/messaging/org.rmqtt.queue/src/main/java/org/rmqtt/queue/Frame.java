@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.queue.Mailbox;
+import org.rmqtt.api.queue.QueueConsumer.Outcome;
 
 /**
  * What a dispatcher and an agent send each other. Nodes of different releases exchange it, so constants are only appended, and another layout
@@ -20,6 +21,15 @@ import org.rmqtt.api.queue.Mailbox;
 record Frame(String queue, boolean isForAgent, long link, long sequence, List<Entry> entries, List<Message> messages) {
     /** The sequence of a frame that closes its link. */
     static final long CLOSE = -1;
+
+    /** An outcome is sent as its index here. */
+    static final List<Outcome> OUTCOMES = List.of(
+            Outcome.ACKNOWLEDGED,
+            Outcome.REJECTED,
+            Outcome.DISCONNECTED,
+            Outcome.UNDELIVERABLE,
+            Outcome.EXPIRED,
+            Outcome.UNSENT);
 
     private static final byte VERSION = 1;
     private static final int ENTRY_BYTES = 1 + Long.BYTES + 2 * Integer.BYTES;
@@ -35,7 +45,7 @@ record Frame(String queue, boolean isForAgent, long link, long sequence, List<En
         LEAVE,
         /** A delivery that has timed out, and 1 if it had been sent. It occupies its consumer's window until it ends. */
         TIMEOUT,
-        /** A delivery, and the ordinal of its outcome. */
+        /** A delivery, and its outcome. */
         END,
         /** No consumer of the node has a delivery from before this link any more. */
         CLEAR
@@ -49,7 +59,7 @@ record Frame(String queue, boolean isForAgent, long link, long sequence, List<En
         out.put(VERSION).put((byte) name.length).put(name).put((byte) (isForAgent ? 1 : 0));
         out.putLong(link).putLong(sequence);
         for (Entry entry : entries) {
-            out.put((byte) entry.op.ordinal())
+            out.put((byte) OPS.indexOf(entry.op))
                     .putLong(entry.id)
                     .putInt(entry.first)
                     .putInt(entry.second);

@@ -1,9 +1,11 @@
 package org.rmqtt.queue;
 
+import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Objects;
+import java.util.concurrent.atomic.LongAdder;
 
 /** What this node has counted for one queue since the plug-in started. Thread-safe. */
 final class QueueCounters {
@@ -17,19 +19,23 @@ final class QueueCounters {
         DEAD_LETTERS_DROPPED
     }
 
-    private final AtomicLongArray values = new AtomicLongArray(Name.values().length);
+    private final Map<Name, LongAdder> values = new EnumMap<>(Name.class);
+
+    QueueCounters() {
+        for (Name name : Name.values()) {
+            values.put(name, new LongAdder());
+        }
+    }
 
     void add(Name name, long count) {
         if (count != 0) {
-            values.addAndGet(name.ordinal(), count);
+            Objects.requireNonNull(values.get(name)).add(count);
         }
     }
 
     Map<String, Long> byName() {
         Map<String, Long> all = new LinkedHashMap<>();
-        for (Name name : Name.values()) {
-            all.put(name.name().toLowerCase(Locale.ROOT), values.get(name.ordinal()));
-        }
+        values.forEach((name, value) -> all.put(name.name().toLowerCase(Locale.ROOT), value.sum()));
         return all;
     }
 }

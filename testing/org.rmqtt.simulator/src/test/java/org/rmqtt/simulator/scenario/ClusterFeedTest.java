@@ -3,8 +3,6 @@ package org.rmqtt.simulator.scenario;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import org.rmqtt.simulator.kernel.SimExecutor;
-import org.rmqtt.state.Command;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -18,8 +16,10 @@ import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.state.Command;
 
 /** A feed that several nodes of a cluster have opened. */
 class ClusterFeedTest extends ClusterScenario {
