@@ -3,12 +3,14 @@ package org.rmqtt.itest.plugins;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Client;
+import org.rmqtt.itest.fixture.Peer;
 
 /** The dashboard in a real browser. Pictures of the pages are kept in {@code target/pictures}. */
 @Tag("long")
@@ -21,6 +23,9 @@ class DashboardIT {
         Path pictures = BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/pictures");
         try (BrokerProcess broker = BrokerProcess.in(directory)
                         .plugin("rmqtt-http-api", "http_bearer_token = \"open\"\nmetrics_sample_interval = \"1s\"\n")
+                        .plugin(
+                                "rmqtt-queue",
+                                "[[queues]]\nname = 'orders'\ntopic_filter = 'shop/+/order'\nmax_deliveries = 1\nack_timeout = '1h'\n")
                         .start();
                 Browser browser = new Browser(pictures, directory.resolve("driver.log"))) {
             Client seen = Client.clean("<b>seen</b>", broker.port());
@@ -43,6 +48,7 @@ class DashboardIT {
                     .picture("retained");
             browser.click("//tr[contains(.,'site/1/state')]//button[.='Remove']");
             browser.click("//dialog//button[.='Remove']").awaitText("No entries.");
+            retryAndPurgeAQueue(browser, broker);
 
             browser.click("//nav//a[.='Plug-ins']").awaitText("rmqtt-sys-topic").picture("plugins");
             browser.click("//tr[contains(.,'rmqtt-sys-topic')]//button[.='Start']")
@@ -116,6 +122,31 @@ class DashboardIT {
             browser.open(url + "dashboard/#cluster").click("//tr[contains(.,'单机')]//button[.='排空并停止']");
             browser.click("//dialog//button[.='排空并停止']");
             assertThat(broker.awaitExit()).isZero();
+        }
+    }
+
+    private static void retryAndPurgeAQueue(Browser browser, BrokerProcess broker) throws Exception {
+        try (Peer worker = Peer.of(5, "worker").keepAlive(0).connect(broker.port())) {
+            assertThat(worker.subscribe("$queue/orders", 1)).isOne();
+            for (String order : List.of("tea", "<b>malformed</b>", "coffee")) {
+                worker.publish("shop/7/order", 1, order);
+                worker.ack(4, worker.receive().id(), order.startsWith("<") ? 0x99 : 0);
+            }
+            worker.publish("shop/7/order", 1, "unacknowledged");
+            worker.receive();
+            browser.click("//nav//a[.='Queues']")
+                    .awaitText("queue orders has dead letters")
+                    .picture("queues")
+                    .click("//article//a[.='Dead letters']")
+                    .awaitText("<b>malformed</b>")
+                    .picture("queue-letters")
+                    .click("//button[.='Retry']")
+                    .awaitText("No entries.");
+            assertThat(worker.take().text()).isEqualTo("<b>malformed</b>");
+            browser.click("//main//a[contains(.,'rmqtt-queue')]")
+                    .click("//button[.='Purge the queue']")
+                    .click("//dialog//button[.='Purge the queue']")
+                    .await("!document.body.innerText.includes('Purge the queue')");
         }
     }
 }

@@ -26,7 +26,7 @@ class QueueApiIT {
                         .plugin("rmqtt-http-api", "metrics_sample_interval = '1s'")
                         .plugin(
                                 "rmqtt-queue",
-                                "[[queues]]\nname = 'watched'\ntopic_filter = 'watched/#'\nmax_messages = 3\nmax_deliveries = 1")
+                                "[[queues]]\nname = 'watched'\ntopic_filter = 'watched/#'\nmax_messages = 3\nmax_deliveries = 1\nack_timeout = '1h'")
                         .borrow();
                 Peer publisher = Peer.of(5, "publisher").connect(broker.port())) {
             api = new Api(broker);
