@@ -2,8 +2,12 @@ package org.rmqtt.itest.clients;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
+import javax.net.SocketFactory;
 import org.eclipse.paho.client.mqttv3.IMqttDeliveryToken;
 import org.eclipse.paho.client.mqttv3.MqttConnectOptions;
 import org.eclipse.paho.mqttv5.client.IMqttToken;
@@ -25,15 +29,15 @@ final class PahoWorker {
         HANG
     }
 
-    private final Consumer<String> handler;
+    private final Predicate<String> handler;
     private final Failure failure;
     private final CountDownLatch stopped = new CountDownLatch(1);
+    private final Socket socket = new Socket();
     private int remaining;
     private volatile boolean hasFailed;
-    private volatile AutoCloseable socket = () -> {};
 
-    /** The worker also crashes if the handler throws. */
-    PahoWorker(Consumer<String> handler, int messages, Failure failure) {
+    /** The worker also crashes if the handler returns false. */
+    PahoWorker(Predicate<String> handler, int messages, Failure failure) {
         this.handler = handler;
         this.remaining = messages;
         this.failure = failure;
@@ -60,57 +64,84 @@ final class PahoWorker {
     private void start3(String server, String clientId, boolean isClean, String filter)
             throws org.eclipse.paho.client.mqttv3.MqttException {
         var client = new org.eclipse.paho.client.mqttv3.MqttClient(server, clientId, null);
-        socket = () -> client.disconnectForcibly(0, 1, false);
         client.setTimeToWait(Await.TIMEOUT.toMillis());
         client.setCallback(new Callback());
         MqttConnectOptions options = new MqttConnectOptions();
         options.setCleanSession(isClean);
         options.setKeepAliveInterval(0);
+        options.setSocketFactory(new OwnSocket());
         client.connect(options);
         client.subscribe(filter, 1);
     }
 
     private void start5(String server, String clientId, boolean isClean, String filter) throws MqttException {
         MqttClient client = new MqttClient(server, clientId, new MemoryPersistence());
-        socket = () -> client.disconnectForcibly(0, 1, false);
         client.setTimeToWait(Await.TIMEOUT.toMillis());
         client.setCallback(new Callback());
         MqttConnectionOptions options = new MqttConnectionOptions();
         options.setCleanStart(isClean);
         options.setSessionExpiryInterval(isClean ? 0L : 600L);
         options.setKeepAliveInterval(0);
+        options.setSocketFactory(new OwnSocket());
         client.connect(options);
         client.subscribe(filter, 1);
     }
 
-    /** An exception makes Paho close the connection without acknowledging the message. */
-    private void process(byte[] payload) throws InterruptedException {
-        if (remaining-- <= 0) {
-            hasFailed = true;
-            if (failure == Failure.HANG) {
-                stopped.await();
-            }
-            throw new IllegalStateException("the worker has crashed");
+    private void process(byte[] payload) throws IOException, InterruptedException {
+        if (hasFailed || (remaining-- > 0 && handler.test(new String(payload, UTF_8)))) {
+            return;
         }
-        handler.accept(new String(payload, UTF_8));
+        hasFailed = true;
+        if (remaining < 0 && failure == Failure.HANG) {
+            stopped.await();
+        } else {
+            kill();
+        }
     }
 
-    void stop() throws Exception {
+    /** Closes the connection without a DISCONNECT, as the end of a process does. */
+    void kill() throws IOException {
+        socket.close();
         stopped.countDown();
-        if (!hasFailed) {
-            socket.close();
+    }
+
+    /** Paho asks for one unconnected socket. */
+    private final class OwnSocket extends SocketFactory {
+        @Override
+        public Socket createSocket() {
+            return socket;
+        }
+
+        @Override
+        public Socket createSocket(String host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(String host, int port, InetAddress local, int localPort) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Socket createSocket(InetAddress host, int port, InetAddress local, int localPort) {
+            throw new UnsupportedOperationException();
         }
     }
 
     private final class Callback implements MqttCallback, org.eclipse.paho.client.mqttv3.MqttCallback {
         @Override
-        public void messageArrived(String topic, MqttMessage message) throws InterruptedException {
+        public void messageArrived(String topic, MqttMessage message) throws IOException, InterruptedException {
             process(message.getPayload());
         }
 
         @Override
         public void messageArrived(String topic, org.eclipse.paho.client.mqttv3.MqttMessage message)
-                throws InterruptedException {
+                throws IOException, InterruptedException {
             process(message.getPayload());
         }
 

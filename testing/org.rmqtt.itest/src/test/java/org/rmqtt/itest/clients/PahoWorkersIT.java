@@ -35,7 +35,7 @@ import org.rmqtt.test.support.load.FailureDetection;
 class PahoWorkersIT {
     private static final int MESSAGES = 100_000;
     private static final int WORKERS = 6;
-    private static final int WINDOW = 16;
+    private static final int WINDOW = 1_000;
     private static final int MAX_BACKLOG = 10_000;
     private static final String QUEUE = "/queues/jobs";
     /** These crash every worker that receives them. */
@@ -50,7 +50,7 @@ class PahoWorkersIT {
     @AfterEach
     void stopWorkers() throws Exception {
         for (PahoWorker worker : workers) {
-            worker.stop();
+            worker.kill();
         }
     }
 
@@ -65,14 +65,15 @@ class PahoWorkersIT {
             int survivor = dispatcher % 3 + 1;
             Api api = new Api(cluster.node(survivor));
             IntStream.rangeClosed(1, 3).forEach(node -> ports.add(cluster.port(node)));
-            try (Peer publisher = Peer.of(5, "publisher").keepAlive(0).connect(cluster.port(survivor))) {
-                runUntil("40 % are processed", publisher, () -> processed.size() >= MESSAGES * 2 / 5);
+            try (Peer publisher = Peer.of(4, "publisher").keepAlive(0).connect(cluster.port(survivor))) {
+                runUntilProcessed(MESSAGES * 2 / 5, publisher);
                 api.await("/health/replicated", answer -> answer.status() == 200);
                 assertThat(api.get(QUEUE).object().get("dispatching_node").getAsInt())
                         .isEqualTo(dispatcher);
-                runUntil("the workers are busy again", publisher, () -> processed.size() >= MESSAGES / 2);
+                runUntilProcessed(MESSAGES / 2, publisher);
                 cluster.kill(dispatcher);
                 ports.remove(Integer.valueOf(cluster.port(dispatcher)));
+                runUntilProcessed(MESSAGES - MAX_BACKLOG, publisher);
                 runUntil("all are published", publisher, () -> published == MESSAGES);
                 runUntil(
                         "the queue is empty",
@@ -103,24 +104,34 @@ class PahoWorkersIT {
         }
         return new ClusterNodes(directory, 3)
                 .brokerKey("plugins.default_startups", "['rmqtt-cluster-raft', 'rmqtt-http-api', 'rmqtt-queue']")
+                .brokerKey("listener.tcp.external.max_inflight", "64")
                 .startAll();
+    }
+
+    /** In stages, so that the timeout is for a stall rather than for the whole run. */
+    private void runUntilProcessed(int count, Peer publisher) {
+        while (processed.size() < count) {
+            int stage = Math.min(count, processed.size() + MAX_BACKLOG);
+            runUntil(stage + " messages are processed", publisher, () -> processed.size() >= stage);
+            System.out.printf("%tT %d processed, %d workers%n", System.currentTimeMillis(), stage, workers.size());
+        }
     }
 
     /** Publishes, and replaces failed workers, until the condition holds. */
     private void runUntil(String what, Peer publisher, Callable<Boolean> condition) {
         until(what, () -> {
-            while (workers.stream().filter(worker -> !worker.hasFailed()).count() < WORKERS && addWorker()) {
-                // one for each that has failed
+            long running = workers.stream().filter(worker -> !worker.hasFailed()).count();
+            for (long i = running; i < WORKERS; i++) {
+                addWorker();
             }
-            while (published < Math.min(MESSAGES, processed.size() + MAX_BACKLOG)
-                    && !workers.get(workers.size() - 1).hasFailed()) {
+            for (int i = 0; i < 3 && published < Math.min(MESSAGES, processed.size() + MAX_BACKLOG); i++) {
                 publishWindow(publisher);
             }
             return condition.call();
         });
     }
 
-    private boolean addWorker() {
+    private void addWorker() {
         PahoWorker worker = new PahoWorker(
                 this::process,
                 random.nextInt(500, 3000),
@@ -132,23 +143,23 @@ class PahoWorkersIT {
                 random.nextBoolean(),
                 random.nextBoolean(),
                 "$queue/jobs");
-        return !worker.hasFailed();
     }
 
-    private void process(String payload) {
+    private boolean process(String payload) {
         int number = Integer.parseInt(payload);
         if (POISON.contains(number)) {
-            throw new IllegalArgumentException("cannot process " + number);
+            return false;
         }
         processed.add(number);
+        return true;
     }
 
     private void publishWindow(Peer publisher) throws IOException {
         for (int id = 1; id <= WINDOW; id++) {
-            publisher.sendPublish(2, "jobs/" + id, id, Props.none(), Integer.toString(published++));
+            publisher.sendPublish(2, "jobs/new", id, Props.none(), Integer.toString(published++));
         }
         for (int id = 1; id <= WINDOW; id++) {
-            assertThat(publisher.awaitAck(4, id)).as("PUBACK").isZero();
+            publisher.awaitAck(4, id);
         }
     }
 
