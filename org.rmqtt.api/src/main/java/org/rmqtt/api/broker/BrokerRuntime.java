@@ -12,11 +12,11 @@ import org.osgi.annotation.versioning.ProviderType;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Will;
-import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.security.ClientInfo;
 
 /** The running broker of this node. Thread-safe; nothing blocks. */

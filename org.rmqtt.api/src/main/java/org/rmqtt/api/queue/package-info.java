@@ -1,4 +1,4 @@
-/** Work queues: what the core offers to a queue plug-in, and what that offers to operators. */
+/** What operators see of work queues, and do to them. */
 @Export
 @Version("1.0.0")
 package org.rmqtt.api.queue;

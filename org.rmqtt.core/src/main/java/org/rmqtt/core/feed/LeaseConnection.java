@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.queue.WorkQueue;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.session.LeaseWindow;
 

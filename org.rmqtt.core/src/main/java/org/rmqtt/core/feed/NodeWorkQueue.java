@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.rmqtt.api.feed.FeedSettings;
-import org.rmqtt.api.queue.WorkQueue;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.state.InnerIds;
 
 /** A work queue on one node. */

@@ -6,15 +6,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Stream;
+import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.mqtt.ReasonCode;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
-import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.queue.QueueConsumer;
+import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.SharedGroup;
 
 /** A connected member of a shared group, as a queue plug-in sees it. Any thread. */
-public record GroupConsumer(
-        Session session, SessionConnection connection, TopicFilter filter, SubscriptionOptions options, int window)
+public record GroupConsumer(Session session, SessionConnection connection, LocalSubscription subscription, int window)
         implements QueueConsumer {
 
     /** The members that are connected to this node. */
@@ -32,7 +30,7 @@ public record GroupConsumer(
         int window = session.outbound().inflightMessages().capacity();
         return connection == null || window == 0
                 ? Stream.empty()
-                : Stream.of(new GroupConsumer(session, connection, member.filter(), member.options(), window));
+                : Stream.of(new GroupConsumer(session, connection, member.local(), window));
     }
 
     private boolean isAttached() {
@@ -44,7 +42,7 @@ public record GroupConsumer(
         session.loop().execute(() -> {
             if (isAttached()) {
                 QueueDeliveries line = session.outbound().queueDeliveries();
-                deliveries.forEach(delivery -> line.add(new QueueDeliveries.Entry(delivery, filter, options)));
+                deliveries.forEach(delivery -> line.add(new QueueDeliveries.Entry(delivery, subscription)));
                 session.outbound().drain();
             } else {
                 deliveries.forEach(delivery -> delivery.end(Outcome.UNSENT));
@@ -58,7 +56,9 @@ public record GroupConsumer(
                 () -> isAttached()
                         && session.outbound()
                                 .queueDeliveries()
-                                .hasInFlight(filter, session.context().env().nanoTime() - sentWithin.toNanos()),
+                                .hasInFlight(
+                                        subscription.share().filter(),
+                                        session.context().env().nanoTime() - sentWithin.toNanos()),
                 session.loop());
     }
 

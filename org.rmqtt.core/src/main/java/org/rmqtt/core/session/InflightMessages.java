@@ -5,6 +5,7 @@ import java.util.List;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.event.DropReason;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -12,7 +13,6 @@ import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
 
 /**
  * The QoS 1 and 2 messages that have been sent to a client: the receive window, acknowledgements and retransmission. Confined to

@@ -3,14 +3,15 @@ package org.rmqtt.core.session;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import org.rmqtt.api.lease.QueueConsumer.Delivery;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.queue.QueueConsumer.Delivery;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.routing.LocalSubscription;
 
 /**
  * Sends the messages of work queues to one connection. They share its window and rate with the session's own messages, which go first. They are
@@ -23,7 +24,11 @@ final class QueueDeliveries {
     private final Deque<Entry> unsent = new ArrayDeque<>();
 
     /** A delivery, and the subscription that it is for. */
-    record Entry(Delivery delivery, TopicFilter filter, SubscriptionOptions options) {}
+    record Entry(Delivery delivery, LocalSubscription subscription) {
+        TopicFilter filter() {
+            return subscription.share().filter();
+        }
+    }
 
     QueueDeliveries(Outbound outbound) {
         this.outbound = outbound;
@@ -42,13 +47,9 @@ final class QueueDeliveries {
     /** Sends as much as the client takes. */
     void write() {
         Session session = outbound.session();
-        TopicFilter subscribed = null;
         while (hasUnsent() && outbound.mayWrite(QoS.AT_LEAST_ONCE) && outbound.takeToken()) {
             Entry next = unsent.remove();
-            if (!next.filter.equals(subscribed) && session.context().delivery().has(session, next.filter)) {
-                subscribed = next.filter;
-            }
-            if (next.filter.equals(subscribed) && next.delivery.begin()) {
+            if (next.subscription.has(session, next.filter().text()) && next.delivery.begin()) {
                 write(next, session);
             } else {
                 next.delivery.end(Outcome.UNSENT);
@@ -63,7 +64,7 @@ final class QueueDeliveries {
             entry.delivery.end(Outcome.EXPIRED);
             return;
         }
-        SubscriptionOptions options = entry.options;
+        SubscriptionOptions options = entry.subscription.options();
         QoS qos = QoS.AT_LEAST_ONCE.min(options.qos()).min(message.qos());
         boolean retain = options.retainAsPublished() && message.retain();
         int[] ids = options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()};
@@ -93,7 +94,7 @@ final class QueueDeliveries {
     /** Whether a message of a subscription is in flight that was sent after some time. */
     boolean hasInFlight(TopicFilter filter, long sinceNanos) {
         return inFlight().stream()
-                .anyMatch(sent -> sent.ofQueue.filter.equals(filter) && sent.sentNanos - sinceNanos > 0);
+                .anyMatch(sent -> sent.ofQueue.filter().equals(filter) && sent.sentNanos - sinceNanos > 0);
     }
 
     /** The connection has ended. */

@@ -32,11 +32,11 @@ import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.Publisher;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.queue.WorkQueue;
 
 /** Feeds and publishers on a single node, as a plug-in sees them. */
 class FeedTest {

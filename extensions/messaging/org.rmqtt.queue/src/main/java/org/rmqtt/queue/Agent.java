@@ -14,11 +14,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
+import org.rmqtt.api.lease.QueueConsumer;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.queue.QueueConsumer;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
-import org.rmqtt.api.queue.WorkQueues;
 
 /**
  * Serves the consumers of one queue that are connected to this node, for any node that dispatches it. There are two such nodes while one drains

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.queue.Dispatcher.Assignment;
 
 /**

@@ -7,9 +7,9 @@ import java.util.function.BooleanSupplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.Publisher;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.queue.QueueControl;
-import org.rmqtt.api.queue.WorkQueue;
 
 /** Copies leased messages to another stored queue, and tries until it succeeds. The lease window bounds it. Confined to the queue's loop. */
 final class Appender {

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.queue.WorkQueue;
 
 /** The dead letters of one queue, in a second stored queue. Those that can be listed are leased. Confined to the queue's loop. */
 final class DeadLetters {

@@ -6,8 +6,8 @@ import java.util.Iterator;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jetbrains.annotations.Nullable;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
-import org.rmqtt.api.queue.WorkQueue;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
+import org.rmqtt.api.lease.WorkQueue;
 
 /** Decides which consumer gets which message of a queue, and what follows from a failed delivery. Confined to the queue's loop. */
 final class Dispatcher {

@@ -6,9 +6,9 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.rmqtt.api.lease.Mailbox;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.queue.Mailbox;
-import org.rmqtt.api.queue.QueueConsumer.Outcome;
 
 /**
  * What a dispatcher and an agent send each other. Nodes of different releases exchange it, so constants are only appended, and another layout

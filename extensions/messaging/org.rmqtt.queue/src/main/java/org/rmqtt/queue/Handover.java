@@ -4,11 +4,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
+import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.UserProperty;
-import org.rmqtt.api.queue.QueueConsumer;
 
 /** A delivery on its consumer's node. The methods of the interface run on the consumer's loop, and the others on the queue's. */
 final class Handover implements QueueConsumer.Delivery {

@@ -2,7 +2,7 @@ package org.rmqtt.queue;
 
 import java.util.function.LongSupplier;
 import org.rmqtt.api.broker.BrokerRuntime;
-import org.rmqtt.api.queue.Mailbox;
+import org.rmqtt.api.lease.Mailbox;
 
 /**
  * What all queues of the plug-in share.

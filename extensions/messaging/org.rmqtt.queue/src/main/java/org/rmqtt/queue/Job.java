@@ -1,8 +1,8 @@
 package org.rmqtt.queue;
 
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.queue.WorkQueue;
 
 /** A leased message, until it is processed or is a dead letter. */
 final class Job {

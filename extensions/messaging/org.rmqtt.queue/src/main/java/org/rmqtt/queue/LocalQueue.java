@@ -13,9 +13,9 @@ import java.util.function.Function;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.lease.WorkQueue;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.queue.QueueControl;
-import org.rmqtt.api.queue.WorkQueue;
-import org.rmqtt.api.queue.WorkQueues;
 
 /** One configured queue on this node: its agent, its dead letters, and its dispatcher while this node reads it. Any thread may call; the parts run on one loop. */
 final class LocalQueue {

@@ -9,10 +9,10 @@ import java.util.stream.Stream;
 import org.rmqtt.api.config.KeySchema;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.lease.WorkQueue;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.queue.WorkQueue;
-import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.tenant.Tenant;
 
 /**

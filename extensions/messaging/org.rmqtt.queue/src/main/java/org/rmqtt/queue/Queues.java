@@ -18,10 +18,10 @@ import java.util.stream.Collectors;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.lease.Mailbox;
+import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.plugin.FilterInterceptor;
-import org.rmqtt.api.queue.Mailbox;
 import org.rmqtt.api.queue.QueueControl;
-import org.rmqtt.api.queue.WorkQueues;
 import org.rmqtt.api.security.ClientInfo;
 
 /** The work of the plug-in on one node, without the framework. It has no threads of its own. Thread-safe. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
@@ -15,6 +16,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 
 /** What of rmqtt-queue needs the framework: its file, the filters of clients, rules, tenants and the plug-in's lifecycle; and the keys of the reject policy. The simulator has the rest. */
+@Tag("long")
 class QueueIT {
     private static final String PLUGIN = "rmqtt-queue";
     private static final int NOT_AUTHORIZED = 0x87;

@@ -1,4 +1,4 @@
-package org.rmqtt.api.queue;
+package org.rmqtt.api.lease;
 
 import java.time.Duration;
 import java.util.List;

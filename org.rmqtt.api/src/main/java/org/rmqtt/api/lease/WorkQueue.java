@@ -1,4 +1,4 @@
-package org.rmqtt.api.queue;
+package org.rmqtt.api.lease;
 
 import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;

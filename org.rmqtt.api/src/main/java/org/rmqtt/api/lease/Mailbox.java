@@ -1,4 +1,4 @@
-package org.rmqtt.api.queue;
+package org.rmqtt.api.lease;
 
 import java.util.List;
 import java.util.SortedSet;
