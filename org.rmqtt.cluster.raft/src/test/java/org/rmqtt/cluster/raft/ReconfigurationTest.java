@@ -169,8 +169,23 @@ class ReconfigurationTest {
 
     @Test
     void nodesTakeTurnsForTheOtherKeys() {
+        changeInEveryRole(RESTARTING.subList(0, 1));
+        // the turns do not depend on the key, so one restart is enough for each other key
+        for (Key key : RESTARTING.subList(1, RESTARTING.size())) {
+            Member follower = cluster.follower();
+            assertRestartsInTurn(() -> set(List.of(follower), key.name, key.second));
+        }
+    }
+
+    @Test
+    @Tag("soak")
+    void nodesTakeTurnsForEveryKeyInEveryRole() {
+        changeInEveryRole(RESTARTING);
+    }
+
+    private void changeInEveryRole(List<Key> keys) {
         set(cluster.all(), "leader_id", 0);
-        for (Key key : RESTARTING) {
+        for (Key key : keys) {
             assertRestartsInTurn(() -> set(cluster.all(), key.name, key.second));
             Member follower = cluster.follower();
             assertRestartsInTurn(() -> set(List.of(follower), key.name, key.first));

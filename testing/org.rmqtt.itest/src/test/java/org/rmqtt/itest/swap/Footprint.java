@@ -51,6 +51,13 @@ record Footprint(Map<String, Integer> counts) {
         return Tools.run(broker.directory(), jcmd, Long.toString(broker.pid()), command);
     }
 
+    /** The same with more class loaders of bundles. */
+    Footprint plusLoaders(int more) {
+        Map<String, Integer> raised = new TreeMap<>(counts);
+        raised.merge(BUNDLE_LOADERS, more, Integer::sum);
+        return new Footprint(raised);
+    }
+
     /** How many more there are of each kind than before. */
     Map<String, Integer> growthSince(Footprint before) {
         Map<String, Integer> growth = new TreeMap<>(counts);

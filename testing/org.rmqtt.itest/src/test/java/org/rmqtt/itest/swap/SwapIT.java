@@ -40,6 +40,9 @@ class SwapIT {
     /** Static fields of libraries hold up to two revisions for good: the first, in a stack trace, and the last to use a JDK cache. */
     private static final int WARM_UP = 2;
 
+    /** A run of one round warms up only once. It allows for those second revisions, and still finds a leak that many plug-ins share. */
+    private static final int LOADERS_AFTER_SHORT_WARM_UP = 8;
+
     /** A file for a heap dump after the last cycle, to find what holds a class loader. */
     private static final String HEAP_DUMP = System.getProperty("rmqtt.swap.heap.dump");
 
@@ -106,17 +109,18 @@ class SwapIT {
                 .map(plugin -> plugin.getAsJsonObject().get("name").getAsString())
                 .toList();
         assertThat(plans.keySet()).as("the plug-ins that SwapPlan configures").hasSameElementsAs(names);
-        for (int round = 1; round <= WARM_UP; round++) {
+        // whole rounds, because a refresh also discards the class loaders of stopped plug-ins
+        int rounds = (CYCLES + names.size() - 1) / names.size();
+        int warmUp = Math.min(WARM_UP, rounds);
+        for (int round = 1; round <= warmUp; round++) {
             for (String name : names) {
                 cycle(name, plans.get(name), round);
             }
         }
-        Footprint before = baseline(broker);
-        // whole rounds, because a refresh also discards the class loaders of stopped plug-ins
-        int rounds = (CYCLES + names.size() - 1) / names.size();
+        Footprint before = baseline(broker).plusLoaders(warmUp < WARM_UP ? LOADERS_AFTER_SHORT_WARM_UP : 0);
         for (int round = 0; round < rounds; round++) {
             for (String name : names) {
-                cycle(name, plans.get(name), WARM_UP + 1 + round);
+                cycle(name, plans.get(name), warmUp + 1 + round);
             }
         }
         verify(broker, before, traffic, rounds * names.size());
