@@ -52,6 +52,7 @@ class RedisIT extends RestartIT {
     }
 
     @Test
+    @Tag("soak")
     void losesNothingWhenRedisIsKilledUnderLoad() throws Exception {
         List<String> sent =
                 IntStream.range(0, MESSAGES).mapToObj(i -> "load=" + i).toList();
@@ -129,6 +130,7 @@ class RedisIT extends RestartIT {
     }
 
     @Test
+    @Tag("soak")
     void writesAllAnewWhenRedisHasLostIt() throws Exception {
         try (BrokerProcess broker = broker().start()) {
             subscribeAndLeave(broker.port(), "absent", "lost");

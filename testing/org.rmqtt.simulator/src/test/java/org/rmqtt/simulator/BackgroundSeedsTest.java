@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The gate's other seeds. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
-@Tag("long")
+/** The seeds after those of {@link SimulationTest}. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
+@Tag("soak")
 class BackgroundSeedsTest {
     private static final String RUNS = System.getProperty("rmqtt.background.seeds", "25");
 

@@ -46,6 +46,7 @@ class TenantTopologiesIT {
     }
 
     @Test
+    @Tag("soak")
     void sessionsGroupsAndRetainedMessagesSurviveANodeInTheirTenant() throws Exception {
         try (ClusterNodes nodes = new ClusterNodes(directory, 3)) {
             for (int node = 1; node <= 3; node++) {

@@ -187,6 +187,7 @@ class SqlBridgeIT {
     }
 
     @Test
+    @Tag("soak")
     void anotherNodeContinuesWhenTheBridgesNodeIsKilled() throws Exception {
         try (SqlServer postgres = new SqlServer("postgresql", data);
                 SqlServer maria = new SqlServer("mariadb", Files.createDirectory(data.resolve("maria")));

@@ -50,4 +50,12 @@ max_inflight = 256
         broker.start();
         assertThat(Numbers.repeats(Numbers.collected(port, "orderly", 4000))).isEmpty();
     }
+
+    /** The gate runs this against Mosquitto. */
+    @Override
+    @Test
+    @Tag("soak")
+    void nothingIsLostWhileTheServerAndTheBrokerFail() throws Exception {
+        super.nothingIsLostWhileTheServerAndTheBrokerFail();
+    }
 }

@@ -39,6 +39,7 @@ class BroadcastIT {
     }
 
     @Test
+    @Tag("soak")
     void twoNodesAreOneBrokerAndEitherGoesOnAlone() throws Exception {
         try (BrokerProcess one = start(1);
                 Client here = Client.clean("here", one.port())) {

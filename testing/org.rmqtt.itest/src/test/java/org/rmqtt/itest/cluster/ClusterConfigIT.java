@@ -153,6 +153,7 @@ class ClusterConfigIT {
 
     @Test
     @Order(6)
+    @Tag("soak")
     void aNodeWithACertificateOfAnotherAuthorityIsRefusedByBothSides() throws Exception {
         nodes.mark(1);
         nodes.mark(3);

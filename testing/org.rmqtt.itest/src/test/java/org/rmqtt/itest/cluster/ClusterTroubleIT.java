@@ -192,6 +192,7 @@ class ClusterTroubleIT {
     }
 
     @Test
+    @Tag("soak")
     void aLeaderWhoseNodePortIsCutIsDeclaredDownAndNobodyElse() throws Exception {
         nodes = new ClusterNodes(directory, 3)
                 .overLinks()

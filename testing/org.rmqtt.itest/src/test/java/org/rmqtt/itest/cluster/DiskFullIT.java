@@ -16,7 +16,7 @@ import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.RawClient;
 
 /** The disk with one node's part of the log is full, and has room again later. */
-@Tag("long")
+@Tag("soak")
 class DiskFullIT {
     private static final int SERVER_UNAVAILABLE = 0x88;
 
@@ -87,7 +87,6 @@ class DiskFullIT {
     }
 
     @Test
-    @Tag("soak")
     void anElectionDoesNotCostANodeWithAFullDiskItsVote() throws Exception {
         nodes = new ClusterNodes(directory, 3)
                 .key("leader_id", "1")

@@ -109,6 +109,7 @@ class FailureIT {
 
     /** What the worker has acknowledged last may not be known everywhere, and come twice. */
     @Test
+    @Tag("soak")
     void whatAWorkerAtAKilledNodeHadGoesToAnotherOne() throws Exception {
         try (Client publisher = Client.clean("publisher", nodes.port(1));
                 Peer worker = Peer.of(5, "worker").connect(nodes.port(2));
@@ -134,6 +135,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("soak")
     void aNodeComesBackFromItsDiskAndCatchesUp() throws Exception {
         nodes.kill(2);
         try (Client subscriber = Client.durable("sub", nodes.port(3));
@@ -153,6 +155,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("soak")
     void aNodeThatIsBackAtOnceGetsWhatCameForItsSessionsMeanwhile() throws Exception {
         try (Client publisher = Client.clean("publisher", nodes.port(1))) {
             Client durable = Client.durable("soon", nodes.port(2));
@@ -223,6 +226,7 @@ class FailureIT {
     }
 
     @Test
+    @Tag("soak")
     void theMajorityFailsAndComesBackOneAfterTheOther() throws Exception {
         try (Client subscriber = Client.durable("major", nodes.port(3))) {
             subscriber.subscribe("major/#", 1);
@@ -320,6 +324,7 @@ class FailureIT {
     /** Runs last, which saves a restart of the node that it kills. */
     @Test
     @Order(Integer.MAX_VALUE)
+    @Tag("soak")
     void aBacklogLargerThanTheMemoryBudgetSurvivesAFailoverAndAMove() throws Exception {
 
         try (Peer peer = Peer.of(5, "waits").resume().connect(nodes.port(1))) {

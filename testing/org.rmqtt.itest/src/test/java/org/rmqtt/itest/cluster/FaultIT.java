@@ -23,7 +23,7 @@ import org.rmqtt.test.support.load.FailureDetection;
  * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryRules}.
  * {@code -Drmqtt.fault.rounds} sets the number of random schedules, {@code -Drmqtt.seed} the seed of the first.
  */
-@Tag("long")
+@Tag("soak")
 @FailureDetection
 class FaultIT {
     private static final int SIZE = 3;
@@ -78,7 +78,6 @@ class FaultIT {
     }
 
     @Test
-    @Tag("soak")
     void nodesStandStillForAShortAndForALongTime() throws Exception {
         holds(
                 new FaultSchedule(
@@ -95,7 +94,6 @@ class FaultIT {
     }
 
     @Test
-    @Tag("soak")
     void linksAreSlowCutAndSilent() throws Exception {
         Set<Integer> declaredDown = holds(
                 new FaultSchedule(
@@ -125,7 +123,6 @@ class FaultIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("soak")
     void randomSchedules(long seed) throws Exception {
         holds(FaultSchedule.random(seed, SIZE, SIZE, DOWN_MILLIS), "random");
     }

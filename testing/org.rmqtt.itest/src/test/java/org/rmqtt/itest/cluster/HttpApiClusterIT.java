@@ -272,6 +272,7 @@ class HttpApiClusterIT {
     }
 
     @Test
+    @Tag("soak")
     void theClusterGrowsAndShrinksByTheApi(@TempDir Path others) throws Exception {
         try (ClusterNodes nodes =
                 new ClusterNodes(others, 3).listed(2).brokerKey("plugins.default_startups", STARTUPS)) {

@@ -139,6 +139,7 @@ class MembershipIT {
 
     @Test
     @Order(5)
+    @Tag("soak")
     void theLeaderIsKilledAndConnectsAndSubscribesWorkAgain() throws Exception {
         int leader = leader();
         nodes.kill(leader);
@@ -156,6 +157,7 @@ class MembershipIT {
 
     @Test
     @Order(6)
+    @Tag("soak")
     void aRemovedNodeSaysSoAndJoinsWhenItIsListedAgain() throws Exception {
         nodes.listed(4);
         nodes.launch(4);

@@ -106,6 +106,7 @@ class RuntimeIT {
     }
 
     @Test
+    @Tag("soak")
     void noAcknowledgedMessageBetweenClientsOfANodeIsLostWhileItJoinsAndLeaves() throws Exception {
         // the first time they wait for node 1
         nodes.startPlugin(2);

@@ -13,7 +13,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 
 /** The state of many subscriptions goes to disk, back, and to a node that lacks it; {@code .ci/soak} takes a million. */
-@Tag("long")
+@Tag("soak")
 class SnapshotIT {
     private static final int COUNT = Integer.getInteger("rmqtt.subscriptions", 20_000);
     private static final int BATCH = 1000;

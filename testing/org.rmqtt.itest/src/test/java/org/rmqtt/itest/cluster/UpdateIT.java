@@ -151,6 +151,7 @@ class UpdateIT {
     }
 
     @Test
+    @Tag("soak")
     void anUpdateThatDoesNotEndLosesNothing() throws Exception {
         try (Client there = Client.durable("left", nodes.port(2));
                 Client here = Client.clean("stays", nodes.port(1))) {

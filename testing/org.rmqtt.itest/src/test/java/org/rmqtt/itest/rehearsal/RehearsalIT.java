@@ -16,20 +16,25 @@ import org.rmqtt.test.support.load.HeavyLoad;
 @Tag("long")
 @HeavyLoad
 class RehearsalIT {
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
     @Test
-    void aSecuredClusterSurvivesItsOperator(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path directory)
-            throws Exception {
+    void aSecuredClusterSurvivesItsOperator() throws Exception {
+        play(List.of("set-by-shell", "toggle-plugin", "sighup", "update-topic-tree"));
+    }
+
+    @Test
+    @Tag("soak")
+    void aSecuredClusterSurvivesRestartsAndARestore() throws Exception {
+        play(List.of("reconfigure-follower", "restart-cluster-bundle", "restore"));
+    }
+
+    private void play(List<String> steps) throws Exception {
         try (Rehearsal rehearsal =
                 new Rehearsal(new Site(Deployment.COMPOSE, directory, Map.of()), new Random(1), Await.TIMEOUT)) {
             rehearsal.start(BrokerProcess.root());
-            for (String step : List.of(
-                    "set-by-shell",
-                    "toggle-plugin",
-                    "sighup",
-                    "update-topic-tree",
-                    "reconfigure-follower",
-                    "restart-cluster-bundle",
-                    "restore")) {
+            for (String step : steps) {
                 rehearsal.perform(Step.named(step));
             }
         }
