@@ -1,12 +1,11 @@
 package org.rmqtt.queue;
 
-import java.util.TreeMap;
-import java.util.function.Function;
-import org.rmqtt.api.plugin.PluginFigures;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Function;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -19,13 +18,17 @@ import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.plugin.FilterInterceptor;
+import org.rmqtt.api.plugin.PluginFigures;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.api.queue.QueueControl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** {@code rmqtt-queue}. Its interceptor has the lowest ranking, so that it sees filters after they are rewritten. */
-@Component(name = "org.rmqtt.queue", immediate = true, service = {Readiness.class, PluginFigures.class})
+@Component(
+        name = "org.rmqtt.queue",
+        immediate = true,
+        service = {Readiness.class, PluginFigures.class})
 @Designate(ocd = QueueConfig.class)
 public final class QueuePlugin implements Readiness, PluginFigures {
     private static final Logger LOG = LoggerFactory.getLogger(QueuePlugin.class);

@@ -120,7 +120,8 @@ class PahoWorkersIT {
     /** Publishes, and replaces failed workers, until the condition holds. */
     private void runUntil(String what, Peer publisher, Callable<Boolean> condition) {
         until(what, () -> {
-            long running = workers.stream().filter(worker -> !worker.hasFailed()).count();
+            long running =
+                    workers.stream().filter(worker -> !worker.hasFailed()).count();
             for (long i = running; i < WORKERS; i++) {
                 addWorker();
             }

@@ -56,7 +56,8 @@ class QueueApiIT {
                 .contains(
                         "rmqtt_queue_messages{node=\"1\",queue=\"watched\"} " + depth,
                         "rmqtt_queue_full{node=\"1\",queue=\"watched\"} 1",
-                        "rmqtt_queues_messages{node=\"1\"} " + depth, "rmqtt_queue_redelivered_total{")
+                        "rmqtt_queues_messages{node=\"1\"} " + depth,
+                        "rmqtt_queue_redelivered_total{")
                 .doesNotContain("Metric queue");
 
         long dropsBefore = fullQueueDrops();
