@@ -37,11 +37,6 @@ class BackgroundSeedsTest {
     }
 
     @Test
-    void thePromisesHoldForWorkQueues() throws Exception {
-        assertThat(simulate("--queues", "--runs", "8")).contains("\n8 runs, 0 failed");
-    }
-
-    @Test
     void thePromisesHoldDuringMaintenance() throws Exception {
         assertThat(simulate(
                         "--runs",

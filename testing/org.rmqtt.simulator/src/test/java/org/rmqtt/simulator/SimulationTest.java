@@ -62,6 +62,14 @@ class SimulationTest {
         }
     }
 
+    @Test
+    void thePromisesHoldForWorkQueues() {
+        List<String> lines = simulate(0, "--queues", "--runs", "6", "--coverage");
+
+        assertThat(last(lines)).startsWith("6 runs, 0 failed");
+        assertThat(String.join("\n", lines)).contains("[queue: redelivered]", "[queue: dead_lettered]");
+    }
+
     /** Two CONNECTs in reverse order; a new session without a SUBACK; a QoS 1 duplicate after an unanswered CONNECT; a late fsync. */
     @ParameterizedTest
     @ValueSource(strings = {"--seed 701257 --skip 0,1,2", "--seed 702269", "--seed 800442", "--seed 1202954"})

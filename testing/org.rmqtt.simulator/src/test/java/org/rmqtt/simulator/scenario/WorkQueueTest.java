@@ -246,6 +246,28 @@ class WorkQueueTest extends ClusterScenario {
     }
 
     @Test
+    void aDispatcherThatWasDeclaredDownDeliversNothingToOtherNodes() {
+        start(3, properties("order_by", "topic", "ack_timeout", "20s"));
+        SimNode stale = queues.dispatcher().orElseThrow();
+        Worker worker = new Worker(otherNode(), QUEUE, 16, text -> false);
+        publish("q/a", 0, 2);
+        Publish first = worker.await(1);
+
+        // its lanes still work, and it never learns of the failover
+        for (SimNode other : cluster.nodes()) {
+            cluster.network().cutLog(stale.id(), other.id());
+            cluster.network().cutLog(other.id(), stale.id());
+        }
+        until("it is declared down", () -> incarnation(stale.id()) == null);
+        settle();
+        worker.answer(first, ReasonCode.SUCCESS);
+        worker.await(2);
+        settle();
+
+        assertThat(worker.history()).containsExactly("m0#1", "m0#1");
+    }
+
+    @Test
     void whatANodeHasQueuedAloneReachesWorkersOfOtherNodesAfterItJoins() {
         queues = new SimQueues(create(1, SimCluster.Settings.of(3)), properties("order_by", "topic"));
         cluster.node(1).startStandalone();
