@@ -109,8 +109,9 @@ class HttpApiClusterIT {
                 .toArray(String[]::new);
         Map<String, Answer> answers = all(api, asked);
         for (String path : ofAll) {
-            // the client is on the silent node, which alone knows it; no node has a bridge or a trace
-            int wanted = path.startsWith("/clients/two") ? 500 : path.matches("/(bridges|traces)/.*") ? 404 : 200;
+            // the client is on the silent node, which alone knows it; no node has a bridge, queue or trace
+            int wanted =
+                    path.startsWith("/clients/two") ? 500 : path.matches("/(bridges|queues|traces)/.*") ? 404 : 200;
             assertThat(answers.get(path).status())
                     .as(path + ": " + answers.get(path).text())
                     .isEqualTo(wanted);

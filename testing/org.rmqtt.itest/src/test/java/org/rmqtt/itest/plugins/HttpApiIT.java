@@ -73,7 +73,7 @@ class HttpApiIT {
                 assertThat(api.get(filled + query).status())
                         .as(filled)
                         .isIn(
-                                path.contains("{*clientid}") || path.contains("{plugin}") || path.contains("{trace}")
+                                path.matches(".*\\{(\\*clientid|plugin|trace)}.*|/queues/.*")
                                         ? List.of(404, 200)
                                         : List.of(200));
             }
