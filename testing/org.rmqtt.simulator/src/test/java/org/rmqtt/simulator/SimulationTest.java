@@ -77,6 +77,12 @@ class SimulationTest {
         assertThat(last(simulate(0, arguments.split(" ")))).startsWith("1 runs, 0 failed");
     }
 
+    /** A node finds damage while it sends an inbox, and rejoins before the new primary has applied that. */
+    @Test
+    void aDamagedReplicaDoesNotFinishItsAnswer() {
+        assertThat(last(simulate(0, "--seed", "1705196", "--skip", "3"))).startsWith("1 runs, 0 failed");
+    }
+
     /** A failover finds QoS 0 entries among those in flight, and the session moves again before a QoS 2 message behind them expires. */
     @Test
     void aSecondRecoveryFindsTheSameMessagesInFlight() {

@@ -121,7 +121,7 @@ final class ContentLink {
         if (place == null || place.term() != question.getTerm()) {
             return;
         }
-        if (place.copies().contains(ownNode) || place.copies().isEmpty()) {
+        if (isSource(place)) {
             store.snapshot(
                     question.getInbox(),
                     question.getListsBacklog(),
@@ -129,6 +129,10 @@ final class ContentLink {
         } else if (question.getReceiver() == fromNode) {
             place.copies().stream().filter(hub::hears).findFirst().ifPresent(copy -> send(loop, copy, question));
         }
+    }
+
+    private boolean isSource(InboxPlace place) {
+        return place.copies().contains(ownNode) || place.copies().isEmpty();
     }
 
     /** Sends what a copy has; more of it when the other node has taken that. */
@@ -139,6 +143,12 @@ final class ContentLink {
             return;
         }
         parts.next((records, isLast) -> loop.execute(() -> {
+            // a read of a damaged journal ends, without the lost records, when this node is no replica any more; the
+            // asker may not know that yet
+            InboxPlace place = places.apply(question.getClientId());
+            if (place == null || !isSource(place)) {
+                return;
+            }
             ContentsProto.Builder part = answer.toBuilder();
             int bytes = 0;
             for (StoredRecord stored : records) {
