@@ -2,16 +2,20 @@ package org.rmqtt.core.peer;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.FrameProto;
+import org.rmqtt.wire.PickProto;
 
 /**
  * What one loop sends to one life of another node: numbered items in frames of what waits, sent again after a loss until
@@ -46,6 +50,9 @@ final class OutLane {
 
     /** Items that the node has received, and that wait for a session there; by number. They hold up nothing else. */
     private final NavigableMap<Long, Outgoing> parked = new TreeMap<>();
+
+    /** Unacknowledged picks that were resent to their member's next node, by identity. They are not resent from here again. */
+    private final Set<PickProto> rerouted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private long parkedBytes;
     private long firstSent = 1;
@@ -225,6 +232,9 @@ final class OutLane {
         weigh(-item.size());
         if (item.pick() != null) {
             kept.accepted(item.pick().getKept(), ack.settles);
+            if (!rerouted.isEmpty()) {
+                rerouted.remove(item.pick());
+            }
         }
         item.settle();
         if (item.taken() != null) {
@@ -282,6 +292,14 @@ final class OutLane {
         left.addAll(sent);
         left.addAll(unsent);
         return left;
+    }
+
+    void markRerouted(Outgoing item) {
+        rerouted.add(item.pick());
+    }
+
+    boolean isRerouted(Outgoing item) {
+        return rerouted.contains(item.pick());
     }
 
     /** Whether the node has not acknowledged anything for so long though it should. */

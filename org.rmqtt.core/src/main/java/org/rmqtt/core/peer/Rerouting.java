@@ -31,7 +31,7 @@ final class Rerouting {
     /** Ends a lane. Messages for shared groups go to another member; those for persistent sessions have followed them before. */
     void end(OutLane lane) {
         for (Outgoing item : lane.end()) {
-            if (item.pick() != null) {
+            if (item.pick() != null && !lane.isRerouted(item)) {
                 giveAgain(
                         item.message(), item.pick(), item.ticket(), item.pick().getHops());
             }
@@ -50,9 +50,11 @@ final class Rerouting {
             delivery.persistence().awaited().forEach(each -> follow(client, each));
         } else if (lane != null) {
             for (Outgoing item : lane.unacknowledged()) {
-                if (item.message() != null) {
-                    follow(client, again(client, item), item.message(), item.ticket());
+                ItemProto again = item.message() == null || lane.isRerouted(item) ? null : again(client, item);
+                if (again != null && item.pick() != null && item.message().qos() != QoS.AT_MOST_ONCE) {
+                    lane.markRerouted(item);
                 }
+                follow(client, again, item.message(), item.ticket());
             }
         }
     }

@@ -130,6 +130,30 @@ class SharedMembersTest {
     }
 
     @Test
+    void aMessageThatWasResentToItsMemberIsNotResentWhenTheOldNodeFails() {
+        join("first", 3);
+        awaitSession("first");
+        nodes.hop();
+        nodes.net().pause(3);
+        nodes.node(1).publish(TestCluster.message("1", QoS.AT_LEAST_ONCE, Origin.Kind.CUSTOM, 1));
+        nodes.hop();
+        nodes.apply(nodes.claim("first", 2));
+        awaitSession("first");
+        nodes.hop();
+        assertThat(nodes.node(2).take("first")).containsExactly("1");
+
+        join("second", 1);
+        assertThat(nodes.node(1).terminate("first")).isTrue();
+        nodes.settle();
+        Command.NodeDown down = new Command.NodeDown(nodes.ref(3), 2);
+        nodes.kill(3);
+        nodes.apply(down);
+        nodes.route("2");
+
+        nodes.awaitHeld("second", 1, "2");
+    }
+
+    @Test
     void aRepeatByTheGroupTakesNothingFromAnotherSubscription() {
         join("first", 1, QoS.EXACTLY_ONCE);
         awaitSession("first");
