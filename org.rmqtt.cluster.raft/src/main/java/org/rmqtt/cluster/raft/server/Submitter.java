@@ -17,8 +17,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes commands of any thread and appends them in that order: what waits goes into one log entry, a lone command at once,
- * and no timer is involved. While an entry is under way commands gather until it is done or the next one is full.
+ * Accepts commands from any thread and appends them in that order. The queued commands go into one log entry: a single command
+ * immediately, and many after they have {@linkplain BatchPace lingered}. While an entry is in flight, commands are queued until it is
+ * committed or the next one is full.
  *
  * <p>One thread of its own sends. As leader it appends to the own log, together with what other nodes {@linkplain #propose
  * propose}, so that the commands of all nodes share entries: an entry costs far more than a command in it. Else it proposes
@@ -62,6 +63,7 @@ public final class Submitter implements AutoCloseable {
     private final Breaker breaker;
     private final WaitingQueue queue = new WaitingQueue();
     private final UnderWay underWay = new UnderWay();
+    private final BatchPace pace = new BatchPace();
     private final LongAdder batches = new LongAdder();
     private final LongAdder submitted = new LongAdder();
     private final LongAdder proposed = new LongAdder();
@@ -182,6 +184,9 @@ public final class Submitter implements AutoCloseable {
     private void step() throws InterruptedException {
         Route route = route();
         failAllThat(waiting -> !isTaken(waiting, route));
+        if (route.way != Way.NONE && lingers()) {
+            return;
+        }
         if (route.way != Way.NONE && awaitRoom(route)) {
             RaftSettings.Submit now = settings.get();
             List<Waiting> batch = queue.take(now.batch() * SHARED, MOST_BYTES);
@@ -194,6 +199,15 @@ public final class Submitter implements AutoCloseable {
                 Thread.sleep(PAUSE_MILLIS);
             }
         }
+    }
+
+    /** Waits briefly if the next batch should grow. Proposals have lingered on their own nodes, and end the wait. */
+    private boolean lingers() throws InterruptedException {
+        RaftSettings.Submit limits = settings.get();
+        int full = Math.min(limits.batch() * SHARED, limits.workers());
+        long now = System.nanoTime();
+        long delay = pace.delay(queue.commands(), underWay.own(), queue.ageNanos(now), limits.maxLinger().toNanos(), now);
+        return delay > 0 && !queue.awaitBatch(full, delay);
     }
 
     private void failAllThat(Predicate<Waiting> isRefused) {
@@ -244,6 +258,7 @@ public final class Submitter implements AutoCloseable {
         UnderWay.Sent entry = new UnderWay.Sent(batch);
         underWay.add(entry);
         batches.increment();
+        pace.sent(entry.own);
         entry.outcome.thenAccept(outcome -> finished(entry, outcome));
         byte[] bytes = Batch.write(batch.stream().map(Waiting::part).toList());
         if (route.way == Way.OWN_LOG) {
@@ -302,6 +317,7 @@ public final class Submitter implements AutoCloseable {
         underWay.end(entry);
         if (outcome == Outcome.COMMITTED) {
             breaker.succeeded();
+            pace.committed(System.nanoTime() - entry.since);
         } else {
             fail(entry.batch, outcome);
         }

@@ -21,7 +21,7 @@ final class UnderWay {
         final List<Waiting> batch;
         final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         final long since = System.nanoTime();
-        private final int own;
+        final int own;
         private boolean hasPlace;
         private boolean cameBack;
 

@@ -1,5 +1,6 @@
 package org.rmqtt.cluster.raft.server;
 
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -14,6 +15,7 @@ final class WaitingQueue {
     private final Deque<Waiting> own = new ArrayDeque<>();
     private final Deque<Waiting> proposals = new ArrayDeque<>();
     private int commands;
+    private int fullBatch;
     private boolean othersFirst;
 
     /** Adds to the end unless there would be more than so many commands then. */
@@ -21,7 +23,7 @@ final class WaitingQueue {
         if (commands + waiting.commands() > most) {
             return false;
         }
-        if (commands == 0) {
+        if (commands == 0 || waiting.isProposal() || commands + 1 == fullBatch) {
             notifyAll();
         }
         queueOf(waiting).addLast(waiting);
@@ -39,6 +41,20 @@ final class WaitingQueue {
             wait(millis);
         }
         return commands > 0;
+    }
+
+    /** Waits until a batch is full or has a proposal, at most for the given time; returns whether it is so. */
+    synchronized boolean awaitBatch(int full, long nanos) throws InterruptedException {
+        fullBatch = full;
+        if (commands < full && proposals.isEmpty()) {
+            TimeUnit.NANOSECONDS.timedWait(this, nanos);
+        }
+        return commands >= full || !proposals.isEmpty();
+    }
+
+    /** How long the oldest command of this node has been queued; 0 if there is none. */
+    synchronized long ageNanos(long nowNanos) {
+        return own.isEmpty() ? 0 : nowNanos - own.peek().since();
     }
 
     /**

@@ -213,8 +213,8 @@ public @interface RaftConfig {
     /** Upper bound. */
     @AttributeDefinition(
             name = "Proposal batch timeout",
-            description = "Upper bound on the time that a command waits for its batch to fill. The bound is always "
-                    + "met, because available commands are sent immediately.")
+            description = "Upper bound on the time that a command waits for its batch to fill. Commands wait only "
+                    + "under load, and for at most four commit latencies. 0 sends them immediately.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1m")
     String raft_proposal__batch__timeout() default "200ms";
 

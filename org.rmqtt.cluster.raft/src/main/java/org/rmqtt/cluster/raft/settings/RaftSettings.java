@@ -70,12 +70,13 @@ public record RaftSettings(
      * @param workers commands of this node under way at which the next ones wait
      * @param waiting commands that wait behind them, at the leader with those that other nodes propose
      * @param batch commands of a batch, several of which share a log entry
+     * @param maxLinger the longest time that a command waits for its batch to fill
      * @param timeout how long a command may take
      * @param breakerThreshold failed submits in a row after which none is tried
      * @param breakerPause for how long none is tried then
      */
     public record Submit(
-            int workers, int waiting, int batch, Duration timeout, int breakerThreshold, Duration breakerPause) {}
+            int workers, int waiting, int batch, Duration maxLinger, Duration timeout, int breakerThreshold, Duration breakerPause) {}
 
     /**
      * What makes up the Raft server.

@@ -149,6 +149,7 @@ public final class SettingsReader {
                 config.task__exec__queue__workers(),
                 config.task__exec__queue__max(),
                 config.raft_proposal__batch__size(),
+                parseDuration(config.raft_proposal__batch__timeout()),
                 timeout,
                 config.raft_grpc__breaker__threshold(),
                 parseDuration(config.raft_grpc__breaker__retry__interval()));
