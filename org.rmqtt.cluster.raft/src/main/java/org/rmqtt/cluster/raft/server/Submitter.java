@@ -204,7 +204,8 @@ public final class Submitter implements AutoCloseable {
     /** Waits briefly if the next batch should grow. Proposals have lingered on their own nodes, and end the wait. */
     private boolean lingers() throws InterruptedException {
         RaftSettings.Submit limits = settings.get();
-        int full = Math.min(limits.batch() * SHARED, limits.workers());
+        // half, so that the next batch can fill while this one is in flight
+        int full = Math.min(limits.batch() * SHARED, limits.workers() / 2);
         long now = System.nanoTime();
         long delay = pace.delay(queue.commands(), underWay.own(), queue.ageNanos(now), limits.maxLinger().toNanos(), now);
         return delay > 0 && !queue.awaitBatch(full, delay);

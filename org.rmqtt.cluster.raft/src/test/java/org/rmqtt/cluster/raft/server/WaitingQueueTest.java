@@ -38,6 +38,17 @@ class WaitingQueueTest {
     }
 
     @Test
+    void aBatchIsReadyWhenItIsFullOrHasAProposal() throws InterruptedException {
+        add(own("a"));
+        assertThat(queue.awaitBatch(2, 0)).isFalse();
+        add(own("b"));
+        assertThat(queue.awaitBatch(2, 0)).isTrue();
+        assertThat(queue.awaitBatch(10, 0)).isFalse();
+        add(proposal(1, "c"));
+        assertThat(queue.awaitBatch(10, 0)).isTrue();
+    }
+
+    @Test
     void anEntryTakesSoManyOfThisNodeAndAllBatchesOfOthers() {
         add(own("a"), own("b"), own("c"), proposal(1, "u", "v"), proposal(1, "w", "x"));
         assertThat(texts(queue.take(2, MANY))).isEqualTo("uvwxab");
