@@ -46,7 +46,7 @@
               <target>
                 <copy file="${project.basedir}/../../config/rmqtt.toml" tofile="${project.build.directory}/default/rmqtt-default.toml"/>
                 <!-- rmqttd check tells from its tables what each key does -->
-                <copy todir="${project.build.directory}/default"><fileset dir="${project.basedir}/../../docs" includes="configuration-reference.md"/></copy>
+                <copy todir="${project.build.directory}/default"><fileset dir="${project.basedir}/../../docs/reference" includes="configuration-reference.md"/></copy>
               </target>
             </configuration>
           </execution>

@@ -223,7 +223,7 @@ class FeedTest {
 
     @Test
     void theBridgeOfTheManualWorks(@TempDir Path folder) throws Exception {
-        String code = Files.readString(Path.of("../docs/plugins.md"))
+        String code = Files.readString(Path.of("../docs/reference/plugins.md"))
                 .split("A bridge in thirty lines")[1]
                 .split("```(java)?")[1];
         Path source = Files.writeString(folder.resolve("FileBridge.java"), code);

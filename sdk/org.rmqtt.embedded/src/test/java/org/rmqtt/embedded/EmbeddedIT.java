@@ -170,7 +170,7 @@ class EmbeddedIT {
     void theProgramOfTheManualNeedsTheJarAloneAndTheBrokerSaysNothing() throws Exception {
         Path jar = Path.of(
                 Rmqtt.class.getProtectionDomain().getCodeSource().getLocation().toURI());
-        String manual = Files.readString(Path.of(System.getProperty("rmqtt.root"), "docs/embedded.md"));
+        String manual = Files.readString(Path.of(System.getProperty("rmqtt.root"), "docs/getting-started/embedded.md"));
         Path source = Files.writeString(
                 directory.resolve("Hello.java"), manual.split("```java")[1].split("```")[0]);
         ProcessBuilder java = new ProcessBuilder(

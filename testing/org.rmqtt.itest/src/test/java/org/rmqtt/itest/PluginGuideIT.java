@@ -24,13 +24,14 @@ import org.rmqtt.itest.fixture.Terminal;
 import org.rmqtt.itest.fixture.Terminal.Step;
 
 /**
- * Follows docs/plugins.md in an empty directory, with an empty local Maven repository. The local repository of this build
+ * Follows docs/guides/plugins.md in an empty directory, with an empty local Maven repository. The local repository of this build
  * stands in for Maven Central, so that the test needs no network and does not depend on the user's Maven settings. A
  * generated project uses the same versions of Maven's plug-ins as this build.
  */
 @Tag("long")
 class PluginGuideIT {
-    private static final String PAGE = "docs/plugins.md";
+    private static final String GUIDE = "docs/guides/plugins.md";
+    private static final String REFERENCE = "docs/reference/plugins.md";
     private static final String VERSION = System.getProperty("rmqtt.version");
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
     private static final Pattern CLASS = Pattern.compile("^public (?:final )?class (\\w+)", Pattern.MULTILINE);
@@ -54,7 +55,7 @@ class PluginGuideIT {
         boolean isOldMaven = System.getProperty("rmqtt.maven.version").matches("3\\.[0-8]\\..*");
 
         try (Terminal terminal = terminal(isOldMaven ? "external:*" : "*")) {
-            for (Step step : Terminal.steps(PAGE)) {
+            for (Step step : Terminal.steps(GUIDE)) {
                 if (step.command().startsWith("rmqtt/bin/rmqttd --")) {
                     Path config = directory.resolve("rmqtt/config/rmqtt.toml");
                     Files.writeString(config, Terminal.localized(Files.readString(config), ports));
@@ -123,7 +124,7 @@ class PluginGuideIT {
 
     private static List<String> writeExamples(Path sources) throws IOException {
         List<String> names = new ArrayList<>();
-        String page = Files.readString(BrokerProcess.root().resolve(PAGE));
+        String page = Files.readString(BrokerProcess.root().resolve(REFERENCE));
         for (MatchResult block : EXAMPLE.matcher(page).results().toList()) {
             String source = block.group(1);
             Matcher type = CLASS.matcher(source);

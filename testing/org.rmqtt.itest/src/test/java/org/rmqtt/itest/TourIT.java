@@ -21,7 +21,7 @@ import org.rmqtt.itest.fixture.Terminal.Step;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /**
- * Runs the {@code console} blocks of the README and of docs/tour.md in a copy of the source tree, with free ports on
+ * Runs the {@code console} blocks of the README and of docs/getting-started/tour.md in a copy of the source tree, with free ports on
  * loopback, and compares what they print.
  */
 @Tag("long")
@@ -37,7 +37,7 @@ class TourIT {
     @Test
     void theCommandsPrintWhatThePagesShow() throws Exception {
         copySourceTree();
-        List<Step> tour = Terminal.steps("docs/tour.md");
+        List<Step> tour = Terminal.steps("docs/getting-started/tour.md");
         List<Step> readme = Terminal.steps("README.md");
         assertThat(Terminal.steps("README.zh-CN.md")).isEqualTo(readme);
 

@@ -21,7 +21,7 @@ import org.rmqtt.api.config.DefaultPlugins;
 import org.rmqtt.config.load.Loaded;
 
 /**
- * Evaluates the checklist of docs/production.md: one item for each of its check boxes, in the same order. This bundle names no plug-in, so
+ * Evaluates the checklist of docs/guides/production.md: one item for each of its check boxes, in the same order. This bundle names no plug-in, so
  * each is found by a key that it declares.
  */
 final class ProductionChecklist {

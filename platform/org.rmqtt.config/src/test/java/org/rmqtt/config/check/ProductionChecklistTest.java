@@ -112,7 +112,7 @@ class ProductionChecklistTest {
 
     @Test
     void hasOneItemForEachCheckBoxOfTheManual() throws IOException {
-        assertThat(Files.readAllLines(Path.of("../../docs/production.md")))
+        assertThat(Files.readAllLines(Path.of("../../docs/guides/production.md")))
                 .filteredOn(line -> line.startsWith("- [ ]"))
                 .hasSameSizeAs(items());
     }

@@ -133,7 +133,7 @@ class AuthSqlIT {
     }
 
     private static String rulesOfTheManual() throws IOException {
-        return Files.readAllLines(BrokerProcess.root().resolve("docs/directories.md")).stream()
+        return Files.readAllLines(BrokerProcess.root().resolve("docs/guides/directories.md")).stream()
                 .takeWhile(line -> !line.equals("## LDAP"))
                 .filter(line -> line.startsWith("rules = "))
                 .findFirst()

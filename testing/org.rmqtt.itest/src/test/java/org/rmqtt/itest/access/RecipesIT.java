@@ -24,7 +24,7 @@ import org.rmqtt.itest.fixture.Peer;
 import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Tools;
 
-/** The recipes of docs/security.md, as they stand there but for addresses and folders. */
+/** The recipes of docs/guides/authentication.md, as they stand there but for addresses and folders. */
 @Tag("long")
 class RecipesIT {
     private static final Pattern FILE =
@@ -35,8 +35,8 @@ class RecipesIT {
 
     /** Each of the texts stands in the place of the one before it. */
     private BrokerProcess cook(String title, String... replacements) throws IOException {
-        String printed = Files.readString(BrokerProcess.root().resolve("docs/security.md"))
-                .split("### " + title + "\n")[1]
+        String printed = Files.readString(BrokerProcess.root().resolve("docs/guides/authentication.md"))
+                .split("\n## " + title + "\n")[1]
                 .split("\n##")[0]
                 .replace("/etc/rmqtt", directory.toString());
         Pattern.compile("(?m)^(listener\\.\\w+\\.\\w+)\\.allow_anonymous = true")

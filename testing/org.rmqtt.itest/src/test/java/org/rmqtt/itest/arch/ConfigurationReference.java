@@ -19,7 +19,7 @@ import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 
 /**
- * Renders docs/configuration-reference.md from the declared keys and a template.
+ * Renders docs/reference/configuration-reference.md from the declared keys and a template.
  *
  * <p>Lines of the template are copied, except two kinds. {@code @keys NAME} becomes the tables of a section of rmqtt.toml or of a
  * plug-in. The lines {@code @ KEY | COLUMN | TEXT} below it fill cells that the code does not declare. A key that is declared by a

@@ -54,7 +54,7 @@ class GateIT {
 
     @Test
     void eachTestThatIsCitedForAnInvariantHasACaseOutsideTheSoakGroup() throws IOException {
-        String page = Files.readString(BrokerProcess.root().resolve("docs/cluster-internals.md"));
+        String page = Files.readString(BrokerProcess.root().resolve("docs/design/cluster-internals.md"));
         List<String> cited = Pattern.compile("`(\\w+(?:IT|Test))`")
                 .matcher(page)
                 .results()

@@ -255,8 +255,8 @@ class KeysIT {
         Path expected = BrokerProcess.root().resolve("testing/org.rmqtt.itest/target/configuration-reference.md");
         Files.writeString(expected, reference.page());
         assertThat(reference.problems()).as("problems with %s", TEMPLATE).isEmpty();
-        assertThat(BrokerProcess.root().resolve("docs/configuration-reference.md"))
-                .as("the reference is out of date: copy %s to docs/", expected)
+        assertThat(BrokerProcess.root().resolve("docs/reference/configuration-reference.md"))
+                .as("the reference is out of date: copy %s to docs/reference/", expected)
                 .usingCharset(UTF_8)
                 .hasSameTextualContentAs(expected, UTF_8);
     }
@@ -289,7 +289,7 @@ class KeysIT {
                 all.put(KeyCatalog.pid(clause.group(1)), Class.forName(clause.group(2)));
             }
         }
-        // BridgeKeysIT compares the keys of bridges with their tables in docs/bridges.md
+        // BridgeKeysIT compares the keys of bridges with their tables in docs/reference/bridges.md
         all.keySet().removeIf(pid -> pid.matches("org\\.rmqtt\\.(bridge\\.(in|e)gress\\..*|republish)"));
         return new ConfigurationReference(template.lines().toList(), all, PLUGINS);
     }

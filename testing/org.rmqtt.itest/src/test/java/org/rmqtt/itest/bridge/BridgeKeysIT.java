@@ -49,7 +49,7 @@ class BridgeKeysIT {
     @ParameterizedTest
     @MethodSource("plugins")
     void theManualNamesEachKeyAndEachDefaultIsAllowed(String plugin) throws IOException {
-        String manual = Files.readString(SourceTree.root().resolve("docs/bridges.md"));
+        String manual = Files.readString(SourceTree.root().resolve("docs/reference/bridges.md"));
         List<DeclaredKey> keys =
                 schema(plugin).declared().stream().filter(DeclaredKey::acts).toList();
         assertThat(keys)

@@ -28,7 +28,7 @@ class SinkKeysIT {
     void theManualNamesEachKey(String kind) throws Exception {
         StringBuilder manual = new StringBuilder();
         for (String section : schema(kind).manual()) {
-            manual.append(Files.readString(SourceTree.root().resolve("docs/" + section.split("#")[0])));
+            manual.append(Files.readString(SourceTree.root().resolve("docs/reference/" + section.split("#")[0])));
         }
         assertThat(schema(kind).declared())
                 .filteredOn(DeclaredKey::acts)

@@ -6,7 +6,7 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
 import org.rmqtt.api.config.MoreKeys;
 import org.rmqtt.api.config.Takes;
 
-/** The keys of {@code rmqtt-auth-sql.toml}, which docs/directories.md explains. */
+/** The keys of {@code rmqtt-auth-sql.toml}, which docs/reference/directories.md explains. */
 @ObjectClassDefinition(name = "RMQTT SQL authentication", description = "All changes take effect immediately.")
 @MoreKeys(checks = SqlCheck.class)
 @interface SqlConfig {

@@ -18,7 +18,7 @@ import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.expression.Expression;
 
-/** The keys that several kinds of bridge have. docs/bridges.md says what they mean. */
+/** The keys that several kinds of bridge have. docs/reference/bridges.md says what they mean. */
 public final class CommonKeys {
     public static final String BRIDGE = "bridges.#.";
     public static final String MANY = "2147483647";
