@@ -14,6 +14,7 @@ import { delayed, retained } from "/dashboard/pages/messages.js";
 import { overview } from "/dashboard/pages/overview.js";
 import { plugins } from "/dashboard/pages/plugins.js";
 import { queues } from "/dashboard/pages/queues.js";
+import { remedy } from "/dashboard/pages/remedy.js";
 import { rules } from "/dashboard/pages/rules.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
 import { audit, tokens } from "/dashboard/pages/tokens.js";
@@ -49,4 +50,7 @@ export const menu = [
   },
 ];
 
-export const pages = Object.assign({ client: page("Client", client), letters: page("Dead letters", deadLetters, "operate") }, ...menu);
+export const pages = Object.assign(
+  { client: page("Client", client), letters: page("Dead letters", deadLetters, "operate"), remedy: page("What to do", remedy) },
+  ...menu,
+);

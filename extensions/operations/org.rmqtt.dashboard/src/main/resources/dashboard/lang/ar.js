@@ -367,6 +367,7 @@ export const ui = {
   "Value": "القيمة",
   "Version": "الإصدار",
   "WebSocket client": "عميل WebSocket",
+  "What to do": "ما يجب فعله",
   "Will": "رسالة الوصية (Will)",
   "With no replica online": "بلا نسخة متماثلة متصلة",
   "With one replica only": "بنسخة متماثلة واحدة فقط",

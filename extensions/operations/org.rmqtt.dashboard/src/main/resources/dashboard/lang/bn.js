@@ -367,6 +367,7 @@ export const ui = {
   "Value": "মান",
   "Version": "সংস্করণ",
   "WebSocket client": "WebSocket ক্লায়েন্ট",
+  "What to do": "কী করবেন",
   "Will": "উইল মেসেজ",
   "With no replica online": "কোনো রেপ্লিকা অনলাইনে নেই",
   "With one replica only": "মাত্র একটি রেপ্লিকা আছে",

@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Wert",
   "Version": "Version",
   "WebSocket client": "WebSocket-Client",
+  "What to do": "Was tun",
   "Will": "Last Will",
   "With no replica online": "Ohne erreichbares Replikat",
   "With one replica only": "Mit nur einem Replikat",

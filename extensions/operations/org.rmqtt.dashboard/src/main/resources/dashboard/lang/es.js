@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Valor",
   "Version": "Versión",
   "WebSocket client": "Cliente WebSocket",
+  "What to do": "Qué hacer",
   "Will": "Última voluntad (Will)",
   "With no replica online": "Sin ninguna réplica en línea",
   "With one replica only": "Con una sola réplica",

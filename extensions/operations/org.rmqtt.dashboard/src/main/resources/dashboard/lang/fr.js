@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Valeur",
   "Version": "Version",
   "WebSocket client": "Client WebSocket",
+  "What to do": "Que faire",
   "Will": "Testament (Will)",
   "With no replica online": "Sans réplica en ligne",
   "With one replica only": "Avec un seul réplica",

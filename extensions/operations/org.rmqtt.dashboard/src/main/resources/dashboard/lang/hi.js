@@ -367,6 +367,7 @@ export const ui = {
   "Value": "मान",
   "Version": "संस्करण",
   "WebSocket client": "WebSocket क्लाइंट",
+  "What to do": "क्या करें",
   "Will": "विल संदेश",
   "With no replica online": "बिना ऑनलाइन रेप्लिका वाले",
   "With one replica only": "केवल एक रेप्लिका वाले",

@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Valore",
   "Version": "Versione",
   "WebSocket client": "Client WebSocket",
+  "What to do": "Cosa fare",
   "Will": "Messaggio Will",
   "With no replica online": "Senza repliche online",
   "With one replica only": "Con una sola replica",

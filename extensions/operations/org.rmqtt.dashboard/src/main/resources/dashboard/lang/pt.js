@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Valor",
   "Version": "Versão",
   "WebSocket client": "Cliente WebSocket",
+  "What to do": "O que fazer",
   "Will": "Última vontade (Will)",
   "With no replica online": "Sem réplica online",
   "With one replica only": "Com apenas uma réplica",

@@ -367,6 +367,7 @@ export const ui = {
   "Value": "Значение",
   "Version": "Версия",
   "WebSocket client": "Клиент WebSocket",
+  "What to do": "Что делать",
   "Will": "Will-сообщение",
   "With no replica online": "Без реплик в сети",
   "With one replica only": "Только с одной репликой",

@@ -367,6 +367,7 @@ export const ui = {
   "Value": "值",
   "Version": "版本",
   "WebSocket client": "WebSocket 用戶端",
+  "What to do": "處理方法",
   "Will": "遺囑訊息",
   "With no replica online": "沒有線上複本",
   "With one replica only": "僅有一個複本",

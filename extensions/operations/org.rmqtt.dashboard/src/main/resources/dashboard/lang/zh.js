@@ -367,6 +367,7 @@ export const ui = {
   "Value": "值",
   "Version": "版本",
   "WebSocket client": "WebSocket 客户端",
+  "What to do": "处理方法",
   "Will": "遗嘱",
   "With no replica online": "没有在线副本",
   "With one replica only": "仅有一个副本",

@@ -25,8 +25,9 @@ export async function strip() {
 
 export async function alarms() {
   const [{ now, past, errors }, drops] = await Promise.all([get("/alarms"), get("/sessions/drops", { limit: 20 })]);
-  const heads = ["Alarm", "Node", "Since", "Duration"];
-  const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), alarm.node_id, time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since)]);
+  const heads = ["Alarm", "Node", "Since", "Duration", ""];
+  const help = (alarm) => link(t("What to do"), "remedy", { kind: alarm.kind });
+  const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), alarm.node_id, time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since), help(alarm)]);
   const loser = (each) => [clientLink(each.clientid), each.total, Object.keys(each.reasons).map((reason) => t(reason)).join(", "), each.last_topic, time(each.ts)];
   return [
     missing(errors),

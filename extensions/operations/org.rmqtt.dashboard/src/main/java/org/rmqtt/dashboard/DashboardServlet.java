@@ -15,8 +15,8 @@ final class DashboardServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
     private static final Map<String, String> TYPES =
-            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript");
-    private static final Pattern NAME = Pattern.compile("(?:lib/|pages/|lang/)?[A-Za-z][\\w.-]*\\.(html|css|js)");
+            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "md", "text/markdown");
+    private static final Pattern NAME = Pattern.compile("(?:lib/|pages/|lang/)?[A-Za-z][\\w.-]*\\.(html|css|js|md)");
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -63,9 +63,15 @@ class OperationIT {
             broker.edit("missing.pem", pem.toString());
             server.awaitEvent(
                     "cleared", event -> event.get("text").getAsString().contains("listener tls.safe"));
+            String help = "docs/guides/troubleshooting.md#certificate";
             server.awaitEvent(
                     "raised",
-                    event -> event.get("text").getAsString().startsWith("the certificate of tls.safe expires at"));
+                    event -> event.get("text").getAsString().startsWith("the certificate of tls.safe expires at")
+                            && event.get("help").getAsString().equals(help));
+            assertThat(api.get("/alarms").object().get("now").toString()).contains("\"help\":\"" + help + '"');
+            // the series that the shipped alert rules select
+            assertThat(api.get("/metrics/prometheus").text().lines())
+                    .contains("rmqtt_alarms_active{kind=\"certificate\",node=\"1\"} 1.0");
             assertThat(api.get("/alarms").object().get("past").toString()).contains("missing.pem");
         }
     }

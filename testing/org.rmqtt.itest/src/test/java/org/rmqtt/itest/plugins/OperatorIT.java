@@ -148,6 +148,7 @@ class OperatorIT {
                 .awaitText("In-flight window is full (4/4)")
                 .await("/queue full\\s+26\\s/.test(document.body.innerText)")
                 .awaitText("on topic plant/1/level");
+        go("alarms").click("//tr[contains(.,'queue full')]//a[.='What to do']").awaitText("Raise max_mqueue_len");
         go("clients").click("//th/a[.='Queue']").await("document.querySelector('td').innerText === '" + SLOW + "'");
         go("topics")
                 .type(input("topic"), "plant/2")

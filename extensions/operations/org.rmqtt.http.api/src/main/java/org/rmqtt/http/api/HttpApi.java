@@ -1,5 +1,6 @@
 package org.rmqtt.http.api;
 
+import com.google.gson.JsonArray;
 import jakarta.servlet.Servlet;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -229,6 +230,7 @@ public final class HttpApi implements ConfigurationListener {
                 queues,
                 health,
                 () -> listeners,
+                this::alarmMeters,
                 this::drain,
                 tasks);
         queries = new NodeQueries(runtime.nodeId(), actions::run, tasks);
@@ -296,6 +298,10 @@ public final class HttpApi implements ConfigurationListener {
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
         };
+    }
+
+    private JsonArray alarmMeters() {
+        return alarms.meters();
     }
 
     private void watch() {

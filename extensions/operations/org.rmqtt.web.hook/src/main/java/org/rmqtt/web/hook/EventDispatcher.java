@@ -118,6 +118,7 @@ final class EventDispatcher implements BrokerListener, AlarmListener, AutoClosea
                 shown.put("kind", alarm.kind());
                 shown.put("subject", alarm.subject());
                 shown.put("text", alarm.text());
+                shown.put("help", "docs/guides/troubleshooting.md#" + alarm.kind());
                 shown.put("raised_at", alarm.sinceMillis());
                 shown.put("time", EventFields.time(isOver ? alarm.untilMillis() : alarm.sinceMillis()));
                 send(rule, alarm.kind(), gson.toJson(shown));

@@ -42,6 +42,7 @@ public final class NodeActions {
     private final QueueActions queues;
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
+    private final Supplier<JsonArray> alarmMeters;
     private final Runnable drain;
     private final TaskFigures tasks;
 
@@ -61,6 +62,7 @@ public final class NodeActions {
             QueueActions queues,
             Health health,
             Supplier<List<ListenerInfo>> listeners,
+            Supplier<JsonArray> alarmMeters,
             Runnable drain,
             TaskFigures tasks) {
         this.runtime = runtime;
@@ -73,6 +75,7 @@ public final class NodeActions {
         this.queues = queues;
         this.health = health;
         this.listeners = listeners;
+        this.alarmMeters = alarmMeters;
         this.drain = drain;
         this.tasks = tasks;
     }
@@ -141,6 +144,7 @@ public final class NodeActions {
         json.add("bridges", bridges.meters());
         json.add("queues", queues.meters());
         json.add("tenants", TenantFigures.meters(runtime.tenants()));
+        json.add("alarms", alarmMeters.get());
         return json;
     }
 

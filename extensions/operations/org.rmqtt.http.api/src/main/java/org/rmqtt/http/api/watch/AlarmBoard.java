@@ -1,14 +1,17 @@
 package org.rmqtt.http.api.watch;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.rmqtt.api.operation.Alarm;
 import org.rmqtt.api.operation.AlarmListener;
 import org.rmqtt.api.operation.Alarms;
+import org.rmqtt.http.api.figures.LabelledMeters;
 import org.rmqtt.http.api.http.Audit;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
@@ -21,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class AlarmBoard implements Alarms {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmBoard.class);
     private static final int PAST_ROWS = 100;
+    private static final String HELP = "docs/guides/troubleshooting.md#";
 
     private final long node;
     private final Supplier<List<Finding>> findings;
@@ -74,6 +78,16 @@ public final class AlarmBoard implements Alarms {
                 }));
     }
 
+    /** The number of active alarms of each kind, for Prometheus. Does not block. */
+    public JsonArray meters() {
+        JsonArray meters = new JsonArray();
+        lasting.values().stream()
+                .collect(Collectors.groupingBy(Alarm::kind, Collectors.counting()))
+                .forEach((kind, count) ->
+                        new LabelledMeters("alarms", Map.of("kind", kind), meters).gauges(Map.of("active", count)));
+        return meters;
+    }
+
     List<Alarm> past(int limit) {
         return log.last(RecentRows.MOST).stream()
                 .map(AlarmBoard::read)
@@ -93,6 +107,8 @@ public final class AlarmBoard implements Alarms {
                 alarm.subject(),
                 "text",
                 alarm.text(),
+                "help",
+                HELP + alarm.kind(),
                 "since",
                 alarm.sinceMillis(),
                 "until",
