@@ -34,8 +34,8 @@ final class Compactor {
     private final SyncMark mark;
     private final SecureRandom random = new SecureRandom();
 
-    /** Whether files were deleted that may still be on the disk. */
-    private boolean hasCovered;
+    /** The files of segments that are no longer in use; null unless a step still has to complete. */
+    private List<String> obsolete;
 
     Compactor(Folder folder, Segments segments, Counts counts, SyncMark mark) {
         this.mark = mark;
@@ -57,6 +57,7 @@ final class Compactor {
      * @return false if there is nothing that is worth it
      */
     boolean step(long segmentBytes, boolean isTight) throws IOException {
+        completeStep();
         List<Segments.Use> all = segments.uses();
         List<Segments.Use> uses = all.subList(0, Math.max(0, all.size() - 1));
         Segment dead = dead(uses);
@@ -123,21 +124,29 @@ final class Compactor {
     }
 
     private void delete(Segment segment) throws IOException {
-        forgetCovered();
         mark.removing(1);
-        folder.delete(segment.header.name());
-        folder.force();
         segments.remove(segment);
-        mark.removed();
+        obsolete = List.of(segment.header.name());
         segment.file.close();
+        completeStep();
     }
 
-    /** Files that were covered might come back when the one that covers them has gone. */
-    private void forgetCovered() throws IOException {
-        if (hasCovered) {
-            folder.force();
-            hasCovered = false;
+    /**
+     * Makes a step durable and deletes its obsolete files. If that fails, it is repeated before the next step, which may forget the
+     * drops of the records in those files.
+     */
+    private void completeStep() throws IOException {
+        if (obsolete == null) {
+            return;
         }
+        // a copy must have its name before the files that it covers are gone
+        folder.force();
+        for (String name : obsolete) {
+            folder.delete(name);
+        }
+        folder.force();
+        mark.removed();
+        obsolete = null;
     }
 
     private void replace(List<Segment> some) throws IOException {
@@ -155,7 +164,6 @@ final class Compactor {
             file.force();
             mark.removing(some.size() - 1);
             folder.rename(unfinished, header.name());
-            folder.force();
         } catch (IOException | RuntimeException e) {
             segments.giveUpCopy();
             try (file) {
@@ -166,17 +174,14 @@ final class Compactor {
             }
             throw e;
         }
+        // the next start may find the copy, so it is in effect even if syncing the directory fails
         segments.replace(some, copy);
-        mark.removed();
+        obsolete = some.stream().skip(1).map(each -> each.header.name()).toList();
         counts.compactedBytes.add(copy.length);
-        hasCovered = true;
         for (Segment each : some) {
-            if (each.header.id() != header.id()) {
-                folder.delete(each.header.name());
-            }
             each.file.close();
         }
-        forgetCovered();
+        completeStep();
     }
 
     private void copy(List<Segment> some, Segment copy) throws IOException {

@@ -1,5 +1,6 @@
 package org.rmqtt.session.storage.disk;
 
+import java.util.concurrent.ConcurrentHashMap;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -22,6 +23,10 @@ public final class DiskFolder implements Folder {
 
     private final Path path;
     private final FolderLock lock;
+
+    /** Files that a rename has replaced on Windows; the next sync deletes them. */
+    private final Set<Path> leftovers = ConcurrentHashMap.newKeySet();
+
     private volatile FileStore store;
 
     /**
@@ -133,7 +138,8 @@ public final class DiskFolder implements Folder {
             move(replaced, target);
             throw e;
         }
-        Files.delete(replaced);
+        // the rename has taken effect, so it must not fail any more
+        leftovers.add(replaced);
     }
 
     private static void move(Path from, Path to) throws IOException {
@@ -148,6 +154,10 @@ public final class DiskFolder implements Folder {
 
     @Override
     public void force() throws IOException {
+        for (Path replaced : List.copyOf(leftovers)) {
+            Files.deleteIfExists(replaced);
+            leftovers.remove(replaced);
+        }
         force(path);
         check();
     }
