@@ -269,8 +269,10 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         } else {
             write(kept, client);
         }
+        // the previous record of a resumed session would let it expire too early, or publish a cancelled will
+        boolean isResumed = kept != null && kept.isSession && client.isOnline();
         // a client that is to make room by connecting does not wait for that room
-        isPromise |= client.will() != null && !journal.isUnwritable();
+        isPromise |= (isResumed || client.will() != null) && !journal.isUnwritable();
     }
 
     /** A session that ends with its connection and has no will leaves nothing behind. */

@@ -2,6 +2,8 @@ package org.rmqtt.core.recovery;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.io.IOException;
@@ -205,6 +207,19 @@ class PersistentClientsTest {
                 client.subscription("x/+").options());
         assertTrue(session > 0);
         assertEquals(session, after.kept.sessionOf("a", client.epoch()), "the number is the same after a restart");
+    }
+
+    @Test
+    void aResumedSessionIsPersistedBeforeItsConnAck() throws IOException {
+        Node node = restart(new MemoryJournal());
+        node.claim("a", false, 100, null);
+        assertNull(node.kept.awaited(), "a new session has nothing to lose");
+        node.leave("a", 100, false);
+        assertNull(node.kept.awaited());
+
+        node.claim("a", false, 100, null);
+
+        assertNotNull(node.kept.awaited());
     }
 
     @Test

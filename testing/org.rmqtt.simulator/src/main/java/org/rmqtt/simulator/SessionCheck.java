@@ -56,14 +56,26 @@ final class SessionCheck {
     }
 
     private boolean isEarly(SimClient client, Visit before, Visit next) {
-        return next.connAckMillis() < earliestEnd(timeline, before) + client.sessionExpiryMillis();
+        long start = wasNeverPersisted(timeline, before) ? 0 : earliestEnd(timeline, before);
+        return next.connAckMillis() < start + client.sessionExpiryMillis();
     }
 
-    /** The cluster ends a connection when it declares its node down, which neither end of the connection may notice. */
+    /**
+     * The cluster ends a connection when it declares its node down, which neither end of the connection may notice. A single node that
+     * crashes dates the end back to its last heartbeat in the journal, also if only the client has dropped the connection.
+     */
     static long earliestEnd(Timeline timeline, Visit visit) {
-        return timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), timeline.settledAfter(visit.endMillis()))
+        long until = visit.brokerEndMillis() == NEVER ? NEVER : timeline.settledAfter(visit.brokerEndMillis());
+        return timeline.has(Event.FAILURE, visit.node(), visit.startMillis(), until)
                 ? visit.startMillis()
                 : visit.endMillis();
+    }
+
+    /** A single node accepts a client while its storage is full. If it fails before there is room, its disk has the earlier state. */
+    static boolean wasNeverPersisted(Timeline timeline, Visit visit) {
+        long accepted = visit.connAckMillis();
+        return visit.metFullStorage()
+                && timeline.has(Event.FAILURE, visit.node(), accepted, timeline.settledAfter(accepted));
     }
 
     private boolean isLate(SimClient client, Visit before, Visit next) {

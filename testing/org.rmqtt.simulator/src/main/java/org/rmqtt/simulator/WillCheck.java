@@ -93,13 +93,6 @@ final class WillCheck {
                         .skip(index + 1L)
                         .filter(later -> visit.isAccepted() || visit.handledMillis() < later.connectReadMillis())
                         .anyMatch(later ->
-                                later.isSessionPresent() && later.connAckMillis() < due && !wasNeverPersisted(later));
-    }
-
-    /** A single node accepts a client while its storage is full. If it ends before there is room, its disk has the earlier will. */
-    private boolean wasNeverPersisted(Visit visit) {
-        long accepted = visit.connAckMillis();
-        return visit.metFullStorage()
-                && timeline.has(Event.FAILURE, visit.node(), accepted, timeline.settledAfter(accepted));
+                                later.isSessionPresent() && later.connAckMillis() < due && !SessionCheck.wasNeverPersisted(timeline, later));
     }
 }
