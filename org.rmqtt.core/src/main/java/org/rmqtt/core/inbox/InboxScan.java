@@ -70,6 +70,7 @@ public final class InboxScan {
 
         final List<NumberRuns> absent = new ArrayList<>(0);
         List<KeptInheritedProto> inherited = List.of();
+        List<Long> droppedEarlier = List.of();
         /** The payloads of legacy entries that need a commit record, by record. */
         final Map<Long, Long> conditional = new HashMap<>();
 
@@ -171,6 +172,7 @@ public final class InboxScan {
             return set.absent.add(new NumberRuns(envelope.getAbsentList()));
         }
         set.inherited = List.copyOf(envelope.getInheritedList());
+        set.droppedEarlier = List.copyOf(envelope.getDroppedEarlierList());
         if (set.mark != 0) {
             obsolete.add(set.mark);
         }
@@ -280,7 +282,7 @@ public final class InboxScan {
             owner = Owner.ofInbox(name.inbox());
         }
         RecordSet records = new RecordSet(node, journal, name.inbox(), name.set());
-        records.recovered(found.table, owner, found.mark, found.inherited);
+        records.recovered(found.table, owner, found.mark, found.inherited, found.droppedEarlier);
         if (isUnmarkedLegacy) {
             found.conditional.forEach((number, payload) -> {
                 if (!committed.contains(payload)) {

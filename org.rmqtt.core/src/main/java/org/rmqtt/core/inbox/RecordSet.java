@@ -101,11 +101,19 @@ public final class RecordSet {
         nameSet = node.env().randomLong() | 1;
     }
 
-    void recovered(RecordTable records, Owner itsOwner, long itsMark, List<KeptInheritedProto> itsInherited) {
+    void recovered(
+            RecordTable records,
+            Owner itsOwner,
+            long itsMark,
+            List<KeptInheritedProto> itsInherited,
+            List<Long> dropped) {
         table = records;
         owner = itsOwner;
         mark = itsMark;
         inherited = itsInherited;
+        droppedEarlier = dropped.isEmpty()
+                ? NO_NUMBERS
+                : dropped.stream().mapToLong(Long::longValue).toArray();
     }
 
     /** How many records there are. */
@@ -177,6 +185,8 @@ public final class RecordSet {
                         .setInbox(nameInbox)
                         .setSet(nameSet)
                         .addAllInherited(inherited)
+                        .addAllDroppedEarlier(
+                                Arrays.stream(droppedEarlier).boxed().toList())
                         .setOwnerInbox(owner.inbox())
                         .setOwnerSession(owner.session()))));
         if (before != 0) {
@@ -272,7 +282,7 @@ public final class RecordSet {
 
     /**
      * Whether the predecessor of this set had dropped an entry that is absent here. An earlier primary has then settled it without
-     * committing that, so it is no loss if no node has it. This is not persisted.
+     * committing that, so it is no loss if no node has it.
      */
     public boolean wasDroppedEarlier(long number) {
         return Arrays.binarySearch(droppedEarlier, number) >= 0;

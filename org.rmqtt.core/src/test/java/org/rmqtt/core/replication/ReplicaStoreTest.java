@@ -6,10 +6,15 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.core.env.SeededEnvironment;
+import org.rmqtt.core.inbox.InboxScan;
+import org.rmqtt.core.inbox.MemoryQuota;
 import org.rmqtt.core.inbox.Owner;
 import org.rmqtt.core.inbox.RecordKind;
 import org.rmqtt.core.inbox.RecordSet;
+import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.SessionNumbers;
+import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InboxPlace;
@@ -89,6 +94,29 @@ class ReplicaStoreTest {
 
             assertThat(List.of(1L, 2L, 3L)).filteredOn(next::wasDroppedEarlier).containsExactly(1L);
         }
+    }
+
+    @Test
+    void theEntriesThatAnEarlierPrimaryHasDroppedAreKnownAfterARestart() {
+        MemoryJournal disk = new MemoryJournal();
+        NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
+        journal.use(new JournalAttachment(disk), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
+        RecordSet old = RecordSet.empty(journal, Owner.ofInbox(INBOX));
+        old.add(entry(2));
+        RecordSet next = new RecordSet(journal);
+        next.add(listing(3));
+        next.inherit(old, Long.MAX_VALUE);
+        next.assign(Owner.ofInbox(INBOX));
+        old.clear();
+        disk.write();
+
+        MemoryJournal restarted = disk.crash();
+        InboxScan scan = new InboxScan(
+                new NodeJournal(new SeededEnvironment(2)), new JournalAttachment(restarted), new MemoryQuota(0));
+        restarted.recover((number, record) -> scan.take(number, MemoryJournal.parse(record)));
+
+        RecordSet recovered = scan.finish().iterator().next().records();
+        assertThat(List.of(1L, 2L, 3L)).filteredOn(recovered::wasDroppedEarlier).containsExactly(1L);
     }
 
     private static CopyRecordProto entry(long number) {
