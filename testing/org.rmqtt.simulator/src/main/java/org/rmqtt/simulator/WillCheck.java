@@ -92,7 +92,8 @@ final class WillCheck {
                 && owner.visits().stream()
                         .skip(index + 1L)
                         .filter(later -> visit.isAccepted() || visit.handledMillis() < later.connectReadMillis())
-                        .anyMatch(later ->
-                                later.isSessionPresent() && later.connAckMillis() < due && !SessionCheck.wasNeverPersisted(timeline, later));
+                        .anyMatch(later -> later.isSessionPresent()
+                                && later.connAckMillis() < due
+                                && !SessionCheck.wasNeverPersisted(timeline, later));
     }
 }

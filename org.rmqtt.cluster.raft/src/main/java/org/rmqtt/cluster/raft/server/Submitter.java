@@ -207,7 +207,12 @@ public final class Submitter implements AutoCloseable {
         // half, so that the next batch can fill while this one is in flight
         int full = Math.min(limits.batch() * SHARED, limits.workers() / 2);
         long now = System.nanoTime();
-        long delay = pace.delay(queue.commands(), underWay.own(), queue.ageNanos(now), limits.maxLinger().toNanos(), now);
+        long delay = pace.delay(
+                queue.commands(),
+                underWay.own(),
+                queue.ageNanos(now),
+                limits.maxLinger().toNanos(),
+                now);
         return delay > 0 && !queue.awaitBatch(full, delay);
     }
 

@@ -76,7 +76,13 @@ public record RaftSettings(
      * @param breakerPause for how long none is tried then
      */
     public record Submit(
-            int workers, int waiting, int batch, Duration maxLinger, Duration timeout, int breakerThreshold, Duration breakerPause) {}
+            int workers,
+            int waiting,
+            int batch,
+            Duration maxLinger,
+            Duration timeout,
+            int breakerThreshold,
+            Duration breakerPause) {}
 
     /**
      * What makes up the Raft server.

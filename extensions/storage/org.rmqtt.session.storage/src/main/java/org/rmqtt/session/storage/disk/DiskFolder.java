@@ -1,6 +1,5 @@
 package org.rmqtt.session.storage.disk;
 
-import java.util.concurrent.ConcurrentHashMap;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileStore;
@@ -11,6 +10,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.launcher.file.OwnerOnly;
