@@ -1,5 +1,6 @@
 package org.rmqtt.core.inbox;
 
+import java.util.List;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -47,6 +48,7 @@ public final class Inbox {
     private DuplicateFilter duplicates;
     private ReceivedPublishes received;
     private Checkpoints checkpoints;
+    private UnloadedInflight unloaded;
 
     /**
      * An inbox that stores nothing yet.
@@ -181,11 +183,37 @@ public final class Inbox {
 
     private void writeSent(KeptSentProto.Builder sent) {
         if (log != null) {
+            if (hasUnloadedInflight()) {
+                // the next recovery must count them again
+                sent.setWindow(Math.max(log.sentBound(), Math.max(sent.getWindow(), sent.getCount())));
+            }
             log.setSentBound(Math.max(sent.getWindow(), sent.getCount()));
             long before = sentRecord;
             sentRecord = log.append(RawRecord.of(KeptProto.newBuilder().setSent(sent)));
             log.drop(before);
         }
+    }
+
+    void addUnloadedInflight(long record, int packetId) {
+        unloaded = unloaded == null ? new UnloadedInflight() : unloaded;
+        unloaded.add(record, packetId);
+    }
+
+    /** PUBREC has arrived for the entry with this record. */
+    void acknowledged(long record) {
+        if (unloaded != null) {
+            unloaded.remove(record);
+        }
+    }
+
+    /** Whether the queue has {@linkplain UnloadedInflight messages that the client may have received}. */
+    public boolean hasUnloadedInflight() {
+        return unloaded != null && !unloaded.isEmpty();
+    }
+
+    /** The packet identifiers of those that have been dropped since the last call. */
+    public List<Integer> takeDroppedInflight() {
+        return unloaded == null || !log.isOpen() ? List.of() : unloaded.takeDropped(log.records());
     }
 
     /** Tells the next primary which retained messages are still pending for the client. */

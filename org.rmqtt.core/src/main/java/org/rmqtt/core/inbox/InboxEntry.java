@@ -222,6 +222,7 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
         long before = record;
         record = log.append(new Released(packetId, filterNumber(), before));
         log.drop(before);
+        inbox.acknowledged(before);
         if (state == State.UNWRITTEN) {
             state = State.WRITTEN;
             log.whenCommitted(this);

@@ -316,6 +316,9 @@ public final class InboxLoader {
             if (evicted != null || found == null) {
                 evicted = evicted == null ? new EvictedQueue(inbox) : evicted;
                 evicted.addLast(number, index.isBySharedSubscription(i));
+                if (place < mayBeSent && index.isQos2(i) && index.packetId(i) != 0) {
+                    inbox.addUnloadedInflight(number, index.packetId(i));
+                }
                 continue;
             }
             try {

@@ -1,5 +1,6 @@
 package org.rmqtt.core.session;
 
+import org.rmqtt.core.inbox.Inbox;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.rmqtt.api.connection.Connection;
@@ -104,6 +105,23 @@ public final class InflightMessages {
     /** Entries have been dropped from the inbox. */
     void entriesDropped(int count) {
         uncommittedDrops = (char) Math.min(Character.MAX_VALUE, (long) uncommittedDrops + count);
+        if (outbound.feed() == null && session().inbox().hasUnloadedInflight()) {
+            session().loop().execute(this::releaseDropped);
+        }
+    }
+
+    /** Sends PUBREL for dropped QoS 2 messages that the client may have received before a restart. */
+    private void releaseDropped() {
+        Inbox inbox = session().inbox();
+        for (int packetId : inbox.takeDroppedInflight()) {
+            if (window.makePlace(packetId)) {
+                Inflight inflight = OutboundContent.inflightOf(inbox.released(packetId));
+                inflight.state = InflightState.RELEASED;
+                inflight.isReleasing = true;
+                window.add(inflight);
+                inbox.whenCommitted(() -> released(inflight));
+            }
+        }
     }
 
     /**

@@ -49,7 +49,7 @@ public final class SimClient {
     private final Dice dice;
     private final String id;
     private final boolean isClean;
-    private final int latencyMicros;
+    private int latencyMicros;
     private final Queue<Published> backlog = new ArrayDeque<>();
     private final Map<Integer, Outgoing> inFlight = new LinkedHashMap<>();
     private final Set<Integer> unreleased = new TreeSet<>();
@@ -219,6 +219,12 @@ public final class SimClient {
     /** Each connection has a will for the topic {@code will/<id>}, with the text of {@link #willText}. */
     public SimClient withWill(QoS qos) {
         willQos = qos;
+        return this;
+    }
+
+    /** Replaces the random upper bound of its network latency. */
+    public SimClient withLatency(int micros) {
+        latencyMicros = micros;
         return this;
     }
 

@@ -2,6 +2,8 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
+import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
@@ -75,6 +77,35 @@ class InflightRecoveryTest extends ClusterScenario {
         cutReplication();
 
         failOverAfterExpiry();
+    }
+
+    @Seeded
+    void theMessagesInFlightDoNotFitIntoMemoryAfterARestart(long seed) {
+        SimCluster.Settings standard = SimCluster.Settings.of(1);
+        create(seed, new SimCluster.Settings(1, standard.downTimeout(), 256 << 10, standard.journalBytes()))
+                .start();
+        List<SimClient> subscribers = IntStream.range(0, 12)
+                .mapToObj(i -> new SimClient(cluster, "subscriber" + i, false)
+                        .withMqtt5(RECEIVE_MAXIMUM)
+                        .withLatency(50_000))
+                .toList();
+        for (SimClient each : subscribers) {
+            connect(each, 1);
+            subscribe(each, "t", QoS.EXACTLY_ONCE);
+        }
+        publisher = new SimClient(cluster, "publisher", true).withMqtt5(16);
+        connect(publisher, 1);
+        publisher.publish(new Published("t", "expiring", QoS.EXACTLY_ONCE, false, 70_000, EXPIRY_SECONDS));
+        until("all have the message", () -> subscribers.stream().allMatch(each -> each.hasReceived("expiring")));
+        cluster.node(1).kill();
+        cluster.scheduler().runFor(2000L * EXPIRY_SECONDS);
+        cluster.node(1).start();
+        until("the node is ready", cluster.node(1)::isReady);
+
+        subscribers.forEach(each -> assertThat(connect(each, 1)).isTrue());
+        settle();
+
+        subscribers.forEach(each -> assertThat(each.isQuiet()).as(each.describe()).isTrue());
     }
 
     /** With some seeds, the message behind the expiring ones is the one that is reserved. */
