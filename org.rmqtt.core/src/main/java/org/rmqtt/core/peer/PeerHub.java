@@ -153,6 +153,11 @@ public final class PeerHub implements PeerListener, StateObserver {
         return lane >= CONTENT_LANES && isStateRewound.getAsBoolean();
     }
 
+    /** Whether the shared state has gone back to an earlier index since this node last joined; any thread. */
+    public boolean isStateRewound() {
+        return isStateRewound.getAsBoolean();
+    }
+
     /** Ends the ticks. */
     public void close() {
         closed = true;

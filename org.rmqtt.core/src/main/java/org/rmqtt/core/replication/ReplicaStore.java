@@ -1,5 +1,6 @@
 package org.rmqtt.core.replication;
 
+import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -48,6 +49,7 @@ public final class ReplicaStore {
     private final NodeJournal node;
     private final Function<String, ClientRecord> clients;
 
+    private final BooleanSupplier isRewound;
     private final Executor cleaner;
     private final Map<Long, Place> places = new ConcurrentHashMap<>();
     /** The inbox of each client that has one. */
@@ -76,9 +78,11 @@ public final class ReplicaStore {
      * An empty store.
      *
      * @param clients looks up a client in the shared state, on any thread
+     * @param isRewound whether the shared state is replaying its log, and so may not know a client yet
      * @param cleaner removes the records of large replicas that are dropped, so that the applier and the loops do not wait for that
      */
-    public ReplicaStore(long ownNode, NodeJournal node, Function<String, ClientRecord> clients, Executor cleaner) {
+    public ReplicaStore(long ownNode, NodeJournal node, Function<String, ClientRecord> clients, BooleanSupplier isRewound, Executor cleaner) {
+        this.isRewound = isRewound;
         this.cleaner = cleaner;
         this.ownNode = ownNode;
         this.node = node;
@@ -372,10 +376,11 @@ public final class ReplicaStore {
         }
     }
 
-    /** A copy that came in while the state has changed may be one too many. */
+    /** Drops a replica that has arrived after its session has ended. After a replay of the log, {@link #follow} does that. */
     private void settle(long inbox, String clientId) {
         ClientRecord client = clientId == null ? null : clients.apply(clientId);
         if (clientId != null
+                && !isRewound.getAsBoolean()
                 && (client == null || client.inbox() == null || client.inbox().id() != inbox)) {
             forget(inbox);
         }

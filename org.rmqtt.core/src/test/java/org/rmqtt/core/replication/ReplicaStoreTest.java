@@ -2,6 +2,8 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -28,7 +30,7 @@ class ReplicaStoreTest {
     private static final long INBOX = 7;
 
     private final ReplicaStore store =
-            new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, Runnable::run);
+            new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, () -> false, Runnable::run);
 
     /** A client has left this node, come back and left again; the second session, which has nothing yet, is the quicker one. */
     @Test
@@ -59,7 +61,7 @@ class ReplicaStoreTest {
         NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
         RecordSet records = RecordSet.empty(journal, Owner.ofInbox(place.id()));
         records.add(entry(1));
-        ReplicaStore first = new ReplicaStore(1, journal, state::client, Runnable::run);
+        ReplicaStore first = new ReplicaStore(1, journal, state::client, () -> false, Runnable::run);
         first.expect(place.id());
 
         boolean mayConfirm = first.take(CopyChangeProto.newBuilder()
@@ -77,6 +79,19 @@ class ReplicaStoreTest {
             assertThat(replica.term).isEqualTo(place.term()).isGreaterThan(before.term());
             assertThat(replica.records.get(1).kind()).isEqualTo(RecordKind.ENTRY);
         });
+    }
+
+    /** The cluster plug-in was restarted before the loop of a session got to surrender it. */
+    @ParameterizedTest
+    @CsvSource({"true, 1", "false, 0"})
+    void theRecordsOfAnUnknownClientAreDroppedUnlessTheLogIsBeingReplayed(boolean isRewound, int held) {
+        NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
+        ReplicaStore late = new ReplicaStore(1, journal, clientId -> null, () -> isRewound, Runnable::run);
+        late.expect(INBOX);
+
+        late.surrendered(INBOX, new Replica("c", INBOX, INBOX, RecordSet.empty(journal, Owner.ofInbox(INBOX))));
+
+        assertThat(late.held()).hasSize(held);
     }
 
     /** Otherwise the backfill would report a delivered message as lost. */
@@ -157,7 +172,7 @@ class ReplicaStoreTest {
         InboxPlace place = state.client("c").inbox();
         assertThat(place.isDroppedBy(3)).isTrue();
         ReplicaStore third =
-                new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, Runnable::run);
+                new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, () -> false, Runnable::run);
         third.take(CopyChangeProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())

@@ -131,7 +131,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         this.hub = hub;
         MemoryBudget budget = nodeDelivery.on(loops.get(0)).memory().budget();
         this.room = () -> budget.hasPlenty() ? budget.free() : 0;
-        this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, thread);
+        this.store = new ReplicaStore(ownNode, nodeDelivery.journal(), clients, hub::isStateRewound, thread);
         this.level = level;
         this.backfillServer = new BackfillServer(ownNode, store);
         this.kept = new ReplicaJournal(nodeDelivery.journal().env(), store, room, this::requestResend);
