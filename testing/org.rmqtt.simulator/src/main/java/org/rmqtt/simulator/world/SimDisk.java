@@ -40,6 +40,7 @@ public final class SimDisk {
     private int directoryCallsUntilDeath;
     private Runnable death = () -> {};
     private long syncingUntil;
+    private long fsyncs;
 
     /** When the last slow fsync returns, which may be after the fault has ended. */
     private long slowUntil;
@@ -157,8 +158,14 @@ public final class SimDisk {
         settle(Long.MAX_VALUE - 1);
     }
 
+    /** How many fsyncs of files and directories there have been. */
+    public long fsyncs() {
+        return fsyncs;
+    }
+
     /** Blocks for an fsync; returns when it is done, or -1 if it is instant. */
     private long sync() {
+        fsyncs++;
         long nanos = 1000L * dice.between(syncMicros / 2, syncMicros) + dice.below(slowMillis + 1) * Scheduler.MILLIS;
         long done = scheduler.block(nanos);
         syncingUntil = Math.max(syncingUntil, done);

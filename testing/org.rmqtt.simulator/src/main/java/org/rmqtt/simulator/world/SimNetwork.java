@@ -1,6 +1,7 @@
 package org.rmqtt.simulator.world;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -40,6 +41,7 @@ public final class SimNetwork {
 
     private final Map<Long, Port> ports = new TreeMap<>();
     private final List<Long> nodeIds;
+    private final long[] frames = new long[PeerHub.HEARTBEAT_LANE + 1];
 
     SimNetwork(Scheduler scheduler, List<Long> nodeIds, Coverage coverage) {
         this.coverage = coverage;
@@ -48,6 +50,11 @@ public final class SimNetwork {
         this.dice = scheduler.dice().split();
         this.latencyMicros = dice.oneIn(4) ? dice.between(1000, 10_000) : dice.between(50, 500);
         tick();
+    }
+
+    /** How many frames and replies all nodes have sent on a range of lanes. */
+    public long frames(int fromLane, int toLaneExclusive) {
+        return Arrays.stream(frames, fromLane, toLaneExclusive).sum();
     }
 
     /** How long a packet takes, in nanoseconds. */
@@ -167,11 +174,13 @@ public final class SimNetwork {
 
         @Override
         public boolean send(long nodeId, int lane, byte[] frame) {
+            frames[lane]++;
             return !isClosed && link(nodeId).send(lane, frame);
         }
 
         @Override
         public boolean reply(long nodeId, int lane, byte[] frame) {
+            frames[lane]++;
             Port other = ports.get(nodeId);
             return !isClosed && other != null && other.link(id).reply(this, lane, frame);
         }
