@@ -145,6 +145,16 @@ public final class BenchCluster implements AutoCloseable {
         }
     }
 
+    /** The MQTT port of a node that is not the leader. */
+    public int followerPort() throws IOException {
+        try {
+            return except(leader()).get(0).mqttPort;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException(e);
+        }
+    }
+
     /** The other nodes. */
     List<BenchNode> except(BenchNode node) {
         return nodes.stream().filter(other -> other != node).toList();

@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -38,10 +37,6 @@ record BrokerUnderTest(
         boolean isJvm,
         Path home) {
     private static final long PATIENCE_SECONDS = 60;
-    private static final int SETTLE_STEP_MILLIS = 300;
-    private static final int MAX_SETTLE_STEPS = 30;
-    private static final int IDLE_STEPS = 5;
-    private static final double IDLE_SECONDS = 0.025;
     private static final byte[] CONNECT = {0x10, 13, 0, 4, 'M', 'Q', 'T', 'T', 4, 2, 0, 0, 0, 1, 'z'};
 
     /** A running one. */
@@ -128,15 +123,7 @@ record BrokerUnderTest(
 
         /** Waits until it stays idle, so that what was before, and what it does a moment later, does not count for what comes. */
         void settle() throws IOException {
-            BrokerCpu cpu = new BrokerCpu(List.of(pid()));
-            double before = -1;
-            int idle = 0;
-            for (int i = 0; i < MAX_SETTLE_STEPS && idle < IDLE_STEPS; i++) {
-                double now = cpu.seconds();
-                idle = now - before > IDLE_SECONDS ? 0 : idle + 1;
-                before = now;
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SETTLE_STEP_MILLIS));
-            }
+            new BrokerCpu(List.of(pid())).awaitIdle();
         }
 
         double residentBytes() throws IOException {

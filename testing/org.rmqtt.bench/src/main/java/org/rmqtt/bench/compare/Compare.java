@@ -31,7 +31,8 @@ public final class Compare implements Callable<Integer> {
             "durable-qos2",
             "durable-fan-out",
             "fleet",
-            "cluster",
+            "cluster-qos2",
+            "cluster-fleet",
             "small");
 
     @Option(names = "--home", required = true, description = "The root of the source tree")

@@ -33,8 +33,8 @@ final class PairWorkloads {
             return load(PAIRS, qos, 0, warmUp, seconds);
         }
 
-        double fleet(int warmUp, int seconds) throws IOException {
-            return load(FLEET, 1, FLEET, warmUp, seconds).run().perCpuSecond();
+        LoadRun fleet(int warmUp, int seconds) throws IOException {
+            return load(FLEET, 1, FLEET, warmUp, seconds);
         }
 
         private LoadRun load(int pairs, int qos, int rate, int warmUp, int seconds) throws IOException {
@@ -54,14 +54,7 @@ final class PairWorkloads {
     }
 
     static Map<String, Double> qos2(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        return persistentAndClean(Target.of(broker), warmUp, seconds);
-    }
-
-    static Map<String, Double> clusterQos2(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        return persistentAndClean(Target.of(broker.cluster()), warmUp, seconds);
-    }
-
-    private static Map<String, Double> persistentAndClean(Target target, int warmUp, int seconds) throws IOException {
+        Target target = Target.of(broker);
         LoadRun.Result persistent =
                 target.saturate(2, warmUp, seconds).persistent().run();
         LoadRun.Result clean = target.saturate(2, warmUp, seconds).run();
@@ -77,14 +70,36 @@ final class PairWorkloads {
     }
 
     static Map<String, Double> fleet(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        return Map.of("messages per CPU-second", Target.of(broker).fleet(warmUp, seconds));
+        return Map.of(
+                "messages per CPU-second",
+                Target.of(broker).fleet(warmUp, seconds).run().perCpuSecond());
+    }
+
+    static Map<String, Double> clusterQos2(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
+        return threeAndOne(
+                Target.of(broker.cluster()).saturate(2, warmUp, seconds),
+                Target.of(broker).saturate(2, warmUp, seconds));
     }
 
     static Map<String, Double> clusterFleet(BrokerUnderTest.Running broker, int warmUp, int seconds)
             throws IOException {
-        double three = Target.of(broker.cluster()).fleet(warmUp, seconds);
-        double one = Target.of(broker).fleet(warmUp, seconds);
+        return threeAndOne(
+                Target.of(broker.cluster()).fleet(warmUp, seconds),
+                Target.of(broker).fleet(warmUp, seconds));
+    }
+
+    /** Runs the same load with persistent sessions on three nodes and on one. */
+    private static Map<String, Double> threeAndOne(LoadRun onCluster, LoadRun onSingle) throws IOException {
+        LoadRun.Result three = onCluster.persistent().run();
+        LoadRun.Result one = onSingle.persistent().run();
         return new TreeMap<>(Map.of(
-                "1 node, per CPU-second", one, "3 nodes, per CPU-second", three, "ratio of 3 nodes to 1", three / one));
+                "1 node, per CPU-second",
+                one.perCpuSecond(),
+                "3 nodes, per CPU-second",
+                three.perCpuSecond(),
+                "3 nodes, p50 ms",
+                three.latency().getValueAtPercentile(50) / 1e6,
+                "ratio of 3 nodes to 1",
+                three.perCpuSecond() / one.perCpuSecond()));
     }
 }

@@ -27,7 +27,6 @@ import org.rmqtt.bench.load.StuckReader;
  */
 record Workload(String name, boolean fresh, List<String> peers, Run run) {
     private static final int CLIENTS = 10_000;
-    private static final int STORMS = 5;
     private static final int MANY_CLIENTS = 19_000;
     private static final int CROWD = 15_000;
     private static final int FILTERS = 200_000;
@@ -93,9 +92,10 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         new Workload("fleet", false, REAL, PairWorkloads::fleet),
                         new Workload("cluster-qos2", false, List.of("rmqtt"), PairWorkloads::clusterQos2),
                         new Workload("cluster-fleet", false, List.of("rmqtt"), PairWorkloads::clusterFleet),
+                        new Workload("cluster-storms", true, List.of("rmqtt"), StormWorkloads::cluster),
                         new Workload("transports", false, List.of("rmqtt-transports"), TransportWorkload::run),
                         new Workload("connect", true, ALL, Workload::connect),
-                        new Workload("storms", true, ALL, Workload::storms),
+                        new Workload("storms", true, ALL, StormWorkloads::single),
                         new Workload("small", true, List.of("rmqtt-small", "mosquitto"), Workload::small),
                         new Workload("tls-handshakes", false, SECURE, TlsWorkloads::handshakes),
                         new Workload("tls-pairs", false, SECURE, TlsWorkloads::pairs),
@@ -233,19 +233,6 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
         return figures;
     }
 
-    /** One storm after the other, from the start on. */
-    private static Map<String, Double> storms(BrokerUnderTest.Running broker, int warmUp, int seconds)
-            throws IOException {
-        Map<String, Double> figures = new LinkedHashMap<>();
-        for (int i = 1; i <= STORMS; i++) {
-            broker.settle();
-            try (ConnectLoad load = load(broker)) {
-                figures.put("CONNECT per CPU-second, storm " + i, load.storm(CLIENTS));
-            }
-        }
-        return figures;
-    }
-
     /** On one core with 1 GB, and no heap given. */
     private static Map<String, Double> small(BrokerUnderTest.Running broker, int warmUp, int seconds)
             throws IOException {
@@ -266,7 +253,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     }
 
     private static ConnectLoad load(BrokerUnderTest.Running broker) throws IOException {
-        return new ConnectLoad(broker.broker().port(), broker.pid());
+        return new ConnectLoad(broker.broker().port(), List.of(broker.pid()));
     }
 
     private static Map<String, Double> filters(BrokerUnderTest.Running broker, int warmUp, int seconds)

@@ -4,10 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /** The CPU time and memory of some processes from {@code /proc}. */
 public final class BrokerCpu {
     private static final double TICKS_PER_SECOND = 100;
+    private static final int SAMPLE_MILLIS = 300;
+    private static final int MAX_SAMPLES = 30;
+    private static final int IDLE_SAMPLES = 5;
+
+    /** A process is idle if it uses at most this CPU time between two samples. */
+    private static final double IDLE_SECONDS = 0.025;
 
     private final List<Long> pids;
 
@@ -23,6 +31,18 @@ public final class BrokerCpu {
             sum += seconds(pid);
         }
         return sum;
+    }
+
+    /** Waits until the processes stay idle, but at most nine seconds. */
+    public void awaitIdle() throws IOException {
+        double before = -1;
+        int idle = 0;
+        for (int i = 0; i < MAX_SAMPLES && idle < IDLE_SAMPLES; i++) {
+            double now = seconds();
+            idle = now - before > IDLE_SECONDS * pids.size() ? 0 : idle + 1;
+            before = now;
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SAMPLE_MILLIS));
+        }
     }
 
     private static double seconds(long pid) throws IOException {

@@ -1,14 +1,15 @@
 package org.rmqtt.bench.load;
 
 import java.io.IOException;
+import java.util.List;
 
 /** Very many clients that connect and then do nothing. */
 public final class ConnectLoad extends SteppedLoad {
     private static final int UNDER_WAY = 256;
 
     /** On a broker. */
-    public ConnectLoad(int port, long pid) throws IOException {
-        super(port, pid);
+    public ConnectLoad(int port, List<Long> pids) throws IOException {
+        super(port, pids);
     }
 
     /**

@@ -15,6 +15,9 @@ import org.HdrHistogram.Histogram;
 public final class LoadRun implements LoadEvents {
     private static final long SECOND = 1_000_000_000L;
 
+    /** CONNECTs or SUBSCRIBEs in flight before the run; below the listen backlog of other brokers. */
+    private static final int SETUP_WINDOW = 64;
+
     private final LoadSettings settings;
     private final SSLContext tls;
     private final Selector selector;
@@ -101,21 +104,24 @@ public final class LoadRun implements LoadEvents {
             LoadConnection receiver =
                     new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos(), isClean, tls);
             receivers.add(receiver);
-            await(i + 1);
+            await(i + 1 - SETUP_WINDOW);
         }
+        await(receivers.size());
         ready = 0;
         for (int i = 0; i < receivers.size(); i++) {
             receivers.get(i).subscribe(settings.filter(i), settings.qos());
-            await(i + 1);
+            await(i + 1 - SETUP_WINDOW);
         }
+        await(receivers.size());
         ready = 0;
         InetSocketAddress publishAddress = new InetSocketAddress("127.0.0.1", settings.publishPort());
         for (int i = 0; i < settings.publishers(); i++) {
             LoadConnection publisher = new LoadConnection(
                     this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos(), isClean, tls);
             publishers.add(publisher);
-            await(i + 1);
+            await(i + 1 - SETUP_WINDOW);
         }
+        await(publishers.size());
     }
 
     private void await(long count) throws IOException {

@@ -19,9 +19,13 @@ abstract class SteppedLoad implements LoadEvents, AutoCloseable {
     private long received;
 
     SteppedLoad(int port, long pid) throws IOException {
+        this(port, List.of(pid));
+    }
+
+    SteppedLoad(int port, List<Long> pids) throws IOException {
         address = new InetSocketAddress("127.0.0.1", port);
         selector = Selector.open();
-        cpu = new BrokerCpu(List.of(pid));
+        cpu = new BrokerCpu(pids);
     }
 
     /** Connects; its CONNACK is one more answer. */
