@@ -144,7 +144,8 @@ final class BenchNode {
         mark = Files.exists(log()) ? Files.size(log()) : 0;
     }
 
-    private String said() throws IOException {
+    /** The log since the mark. */
+    String said() throws IOException {
         byte[] all = Files.readAllBytes(log());
         return new String(all, (int) mark, all.length - (int) mark, StandardCharsets.UTF_8);
     }

@@ -26,7 +26,7 @@ public final class ClusterFigures implements Callable<Integer> {
             split = ",",
             defaultValue = "suback,counts,cross,subscribe,million,failover,ack,durable,broadcast",
             description =
-                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: backlog, crowd, retained. durable runs copies, reconnect and rolling")
+                    "Benchmarks to run (default: ${DEFAULT-VALUE}). Also available: backlog, crowd, failover-storm, retained. durable runs copies, reconnect and rolling")
     private List<String> only;
 
     @Option(
@@ -97,6 +97,15 @@ public final class ClusterFigures implements Callable<Integer> {
     @Option(names = "--share", defaultValue = "17000", description = "crowd: connections per node")
     private int share;
 
+    @Option(
+            names = "--sessions",
+            defaultValue = "30000",
+            description = "failover-storm: persistent clients of all nodes")
+    private int sessions;
+
+    @Option(names = "--kill-follower", description = "failover-storm: kills a follower instead of the leader")
+    private boolean killsFollower;
+
     @Option(names = "--retained", defaultValue = "500000", description = "retained: number of messages of 4 KB")
     private int retained;
 
@@ -107,7 +116,7 @@ public final class ClusterFigures implements Callable<Integer> {
             names = "--keys",
             defaultValue = "",
             description =
-                    "suback, subscribe, counts, cross, failover, reconnect, rolling, crowd: extra lines for rmqtt-cluster-raft.toml")
+                    "suback, subscribe, counts, cross, failover, reconnect, rolling, crowd, failover-storm: extra lines for rmqtt-cluster-raft.toml")
     private String keys;
 
     /** Runs the parts. */
@@ -159,6 +168,11 @@ public final class ClusterFigures implements Callable<Integer> {
                 case "crowd" -> {
                     try (BenchCluster cluster = BenchCluster.startMany(nodes == 0 ? 6 : nodes, jar, "1g", keys)) {
                         new CrowdFigures(cluster, share).run();
+                    }
+                }
+                case "failover-storm" -> {
+                    try (BenchCluster cluster = BenchCluster.start(jar, "1g", loops, keys)) {
+                        new FailoverStorm(cluster, sessions).run(!killsFollower);
                     }
                 }
                 case "ack" -> {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import org.rmqtt.bench.load.Endpoint;
 import org.rmqtt.bench.load.LoadRun;
 import org.rmqtt.bench.load.LoadSettings;
 import org.rmqtt.bench.load.LoadSettings.Shape;
@@ -53,8 +54,8 @@ final class CrossFigures {
         List<Integer> ports = cluster.ports();
         return new LoadRun(new LoadSettings(
                         Shape.PAIRS,
-                        ports.get(to),
-                        ports.get(0),
+                        Endpoint.loopback(ports.get(to)),
+                        Endpoint.loopback(ports.get(0)),
                         cluster.pids(),
                         PAIRS,
                         qos,

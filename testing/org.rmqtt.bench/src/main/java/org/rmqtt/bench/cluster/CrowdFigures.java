@@ -31,7 +31,7 @@ final class CrowdFigures {
         long empty = node.liveHeap();
         try (MqttClient publisher = MqttClient.connected(node.mqttPort, "bench-crowd")) {
             for (int port : cluster.ports()) {
-                loads.add(startLoad(port));
+                loads.add(startLoad(CrowdLoad.class, List.of(port, each)));
             }
             measure(all + " clients connect", this::step);
             long connected = node.liveHeap();
@@ -54,17 +54,18 @@ final class CrowdFigures {
         }
     }
 
-    private Process startLoad(int port) throws IOException {
-        Process load = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx512m",
-                        "-XX:+UseSerialGC",
-                        "-XX:TieredStopAtLevel=1",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        CrowdLoad.class.getName(),
-                        Integer.toString(port),
-                        Integer.toString(each))
+    /** Starts a load generator as a process. */
+    static Process startLoad(Class<?> main, List<Integer> arguments) throws IOException {
+        List<String> command = new ArrayList<>(List.of(
+                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                "-Xmx512m",
+                "-XX:+UseSerialGC",
+                "-XX:TieredStopAtLevel=1",
+                "-cp",
+                System.getProperty("java.class.path"),
+                main.getName()));
+        arguments.forEach(argument -> command.add(argument.toString()));
+        Process load = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         BenchNode.endWithUs(load);

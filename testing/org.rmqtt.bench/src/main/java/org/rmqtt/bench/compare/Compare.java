@@ -1,11 +1,13 @@
 package org.rmqtt.bench.compare;
 
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -15,7 +17,9 @@ import java.util.stream.Stream;
 import org.rmqtt.bench.load.ProcessFolders;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Makes this broker and others do the same in turn, and prints a table of medians and ratios. */
 @Command(name = "bench", mixinStandardHelpOptions = true, description = "Compares this broker with others.")
@@ -87,12 +91,38 @@ public final class Compare implements Callable<Integer> {
                     "Runs the main workloads briefly, and compares them with the recorded results and with each --baseline")
     private boolean isQuick;
 
+    @Option(
+            names = "--broker",
+            paramLabel = "BROKER",
+            description = "A running broker to measure, as " + ExternalBroker.SYNTAX
+                    + "; repeatable. The password is read from "
+                    + ExternalBroker.PASSWORD_VARIABLE
+                    + ". CPU time and memory are reported if its local process IDs are given."
+                    + " No other broker is started unless --peers names it")
+    private List<String> brokerOptions = List.of();
+
+    @Spec
+    private CommandSpec spec;
+
+    private final Map<String, Target> external = new LinkedHashMap<>();
     private final Map<BrokerUnderTest, BrokerUnderTest.Running> running = new HashMap<>();
     private final Set<BrokerUnderTest> prepared = new HashSet<>();
 
     /** Runs it. */
     public static void main(String[] args) {
-        System.exit(new CommandLine(new Compare()).execute(args));
+        System.exit(new CommandLine(new Compare())
+                .setExecutionExceptionHandler(Compare::report)
+                .execute(args));
+    }
+
+    /** Prints the errors of a broker or of the command line without a stack trace. */
+    private static int report(Exception e, CommandLine command, CommandLine.ParseResult parsed) throws Exception {
+        if (!(e instanceof IOException || e instanceof IllegalArgumentException)) {
+            throw e;
+        }
+        command.getErr()
+                .println("bench: " + (e instanceof FileSystemException || e.getMessage() == null ? e : e.getMessage()));
+        return 1;
     }
 
     @Override
@@ -112,6 +142,9 @@ public final class Compare implements Callable<Integer> {
             seconds = 3;
         }
         Map<String, Workload> all = Workload.all();
+        if (!brokerOptions.isEmpty()) {
+            selectExternalBrokers(all);
+        }
         List<String> names = only == null
                 ? List.copyOf(all.keySet())
                 : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
@@ -142,6 +175,24 @@ public final class Compare implements Callable<Integer> {
         return 0;
     }
 
+    /** Also removes the workloads that cannot run against them. */
+    private void selectExternalBrokers(Map<String, Workload> workloads) {
+        if (isQuick) {
+            throw new IllegalArgumentException("--broker cannot be combined with --quick");
+        }
+        for (String option : brokerOptions) {
+            Target target =
+                    ExternalBroker.parse(option, System.getenv().getOrDefault(ExternalBroker.PASSWORD_VARIABLE, ""));
+            if (external.put(target.subscribeAt().toString(), target) != null) {
+                throw new IllegalArgumentException("--broker names " + target.subscribeAt() + " twice");
+            }
+        }
+        if (!spec.commandLine().getParseResult().hasMatchedOption("--peers")) {
+            peers = List.of();
+        }
+        workloads.values().removeIf(workload -> !workload.supportsExternalBrokers());
+    }
+
     /** The workloads whose names begin with a word; else the word itself. */
     private static Stream<String> family(Set<String> names, String word) {
         List<String> found =
@@ -154,8 +205,15 @@ public final class Compare implements Callable<Integer> {
         List<BrokerUnderTest> able =
                 brokers.stream().filter(broker -> workload.isFor(broker.name())).toList();
         FigureTable table = new FigureTable(
-                workload.name(), able.stream().map(BrokerUnderTest::name).toList());
+                workload.name(),
+                Stream.concat(external.keySet().stream(), able.stream().map(BrokerUnderTest::name))
+                        .toList());
         for (int round = 1; round <= rounds; round++) {
+            for (Map.Entry<String, Target> broker : external.entrySet()) {
+                Map<String, Double> figures = once(workload, broker.getValue());
+                table.add(broker.getKey(), figures);
+                say(workload.name() + " round " + round + " " + broker.getKey(), figures);
+            }
             for (BrokerUnderTest broker : able) {
                 Map<String, Double> figures = once(workload, broker);
                 table.add(broker.name(), figures);
@@ -166,7 +224,19 @@ public final class Compare implements Callable<Integer> {
     }
 
     private static void say(String run, Map<String, Double> figures) {
-        figures.forEach((name, value) -> System.out.printf(Locale.ROOT, "%-32s %-40s %12.2f%n", run, name, value));
+        figures.forEach((name, value) -> {
+            if (!value.isNaN()) {
+                System.out.printf(Locale.ROOT, "%-32s %-40s %12.2f%n", run, name, value);
+            }
+        });
+    }
+
+    private Map<String, Double> once(Workload workload, Target target) throws IOException {
+        try {
+            return ((Workload.NetworkRun) workload.run()).against(target, warmUp, seconds);
+        } catch (IOException | IllegalStateException e) {
+            throw new IOException(workload.name() + " failed on " + target.subscribeAt() + ": " + e.getMessage(), e);
+        }
     }
 
     private Map<String, Double> once(Workload workload, BrokerUnderTest broker)

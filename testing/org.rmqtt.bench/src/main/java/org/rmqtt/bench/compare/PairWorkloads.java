@@ -1,12 +1,10 @@
 package org.rmqtt.bench.compare;
 
 import java.io.IOException;
-import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.rmqtt.bench.cluster.BenchCluster;
 import org.rmqtt.bench.load.LoadRun;
-import org.rmqtt.bench.load.LoadSettings;
+import org.rmqtt.bench.load.LoadSettings.Shape;
 
 /** Pairs of a publisher and a subscriber, on one node and between two nodes of three. */
 final class PairWorkloads {
@@ -19,45 +17,19 @@ final class PairWorkloads {
 
     private PairWorkloads() {}
 
-    /** Where subscribers and publishers connect, and whose CPU time counts. */
-    record Target(int port, int publishPort, List<Long> pids) {
-        static Target of(BrokerUnderTest.Running broker) {
-            return new Target(broker.broker().port(), broker.broker().port(), List.of(broker.pid()));
-        }
+    static LoadRun saturate(Target target, int qos, int warmUp, int seconds) throws IOException {
+        return target.load(new Workload.Plan(Shape.PAIRS, PAIRS, qos, PAYLOAD, WINDOW, 0), warmUp, seconds);
+    }
 
-        static Target of(BenchCluster cluster) {
-            return new Target(cluster.ports().get(1), cluster.ports().get(0), cluster.pids());
-        }
-
-        LoadRun saturate(int qos, int warmUp, int seconds) throws IOException {
-            return load(PAIRS, qos, 0, warmUp, seconds);
-        }
-
-        LoadRun fleet(int warmUp, int seconds) throws IOException {
-            return load(FLEET, 1, FLEET, warmUp, seconds);
-        }
-
-        private LoadRun load(int pairs, int qos, int rate, int warmUp, int seconds) throws IOException {
-            return new LoadRun(new LoadSettings(
-                    LoadSettings.Shape.PAIRS,
-                    port,
-                    publishPort,
-                    pids,
-                    pairs,
-                    qos,
-                    PAYLOAD,
-                    WINDOW,
-                    rate,
-                    warmUp,
-                    seconds));
-        }
+    private static LoadRun fleetLoad(Target target, int warmUp, int seconds) throws IOException {
+        return target.load(new Workload.Plan(Shape.PAIRS, FLEET, 1, PAYLOAD, WINDOW, FLEET), warmUp, seconds);
     }
 
     static Map<String, Double> qos2(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         Target target = Target.of(broker);
         LoadRun.Result persistent =
-                target.saturate(2, warmUp, seconds).persistent().run();
-        LoadRun.Result clean = target.saturate(2, warmUp, seconds).run();
+                saturate(target, 2, warmUp, seconds).persistent().run();
+        LoadRun.Result clean = saturate(target, 2, warmUp, seconds).run();
         return new TreeMap<>(Map.of(
                 "clean, per CPU-second",
                 clean.perCpuSecond(),
@@ -69,23 +41,20 @@ final class PairWorkloads {
                 persistent.perCpuSecond() / clean.perCpuSecond()));
     }
 
-    static Map<String, Double> fleet(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-        return Map.of(
-                "messages per CPU-second",
-                Target.of(broker).fleet(warmUp, seconds).run().perCpuSecond());
+    static Map<String, Double> fleet(Target target, int warmUp, int seconds) throws IOException {
+        return Workload.throughput(fleetLoad(target, warmUp, seconds).run());
     }
 
     static Map<String, Double> clusterQos2(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         return threeAndOne(
-                Target.of(broker.cluster()).saturate(2, warmUp, seconds),
-                Target.of(broker).saturate(2, warmUp, seconds));
+                saturate(Target.of(broker.cluster()), 2, warmUp, seconds),
+                saturate(Target.of(broker), 2, warmUp, seconds));
     }
 
     static Map<String, Double> clusterFleet(BrokerUnderTest.Running broker, int warmUp, int seconds)
             throws IOException {
         return threeAndOne(
-                Target.of(broker.cluster()).fleet(warmUp, seconds),
-                Target.of(broker).fleet(warmUp, seconds));
+                fleetLoad(Target.of(broker.cluster()), warmUp, seconds), fleetLoad(Target.of(broker), warmUp, seconds));
     }
 
     /** Runs the same load with persistent sessions on three nodes and on one. */

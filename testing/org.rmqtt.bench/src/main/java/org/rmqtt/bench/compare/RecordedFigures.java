@@ -27,9 +27,11 @@ record RecordedFigures(Path file) {
         System.out.println("\n| times mosquitto | figure | now | recorded | now / recorded |\n|---|---|---|---|---|");
         List<String> lines = new ArrayList<>();
         tables.forEach(table -> table.ratios().forEach((name, now) -> {
-            double then = recorded.getOrDefault(name, Double.NaN);
-            System.out.printf(
-                    Locale.ROOT, "| %s | %.2f | %.2f | %.2f |%n", name.replace("\t", " | "), now, then, now / then);
+            Double then = recorded.get(name);
+            if (then != null) {
+                System.out.printf(
+                        Locale.ROOT, "| %s | %.2f | %.2f | %.2f |%n", name.replace("\t", " | "), now, then, now / then);
+            }
             lines.add(String.format(Locale.ROOT, "%s\t%.2f", name, now));
         }));
         Files.write(fresh, lines);

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.bench.load.Endpoint;
 import org.rmqtt.bench.load.HandshakeLoad;
 import org.rmqtt.bench.load.LoadRun;
 import org.rmqtt.bench.load.LoadSettings;
@@ -36,9 +37,9 @@ final class TlsWorkloads {
     /** A hundred pairs at QoS 1. */
     static Map<String, Double> pairs(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
         broker.settle();
-        int port = TlsFiles.Kind.EC.port(broker.broker().port());
+        Endpoint at = Endpoint.loopback(TlsFiles.Kind.EC.port(broker.broker().port()));
         LoadSettings settings = new LoadSettings(
-                LoadSettings.Shape.PAIRS, port, port, List.of(broker.pid()), 100, 1, 64, 16, 0, warmUp, seconds);
+                LoadSettings.Shape.PAIRS, at, at, List.of(broker.pid()), 100, 1, 64, 16, 0, warmUp, seconds);
         return Map.of(
                 "messages per CPU-second",
                 new LoadRun(settings, new TlsFiles(broker.broker().folder()).client())

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.rmqtt.bench.load.Endpoint;
 import org.rmqtt.bench.load.Tunnel;
 
 /** 100 pairs at QoS 1 over TCP, WebSocket and QUIC. Each goes through a {@link Tunnel}, whose CPU time does not count. */
@@ -35,11 +36,10 @@ final class TransportWorkload {
         Map<String, Double> results = new LinkedHashMap<>();
         for (Tunnel.Protocol protocol : Tunnel.Protocol.values()) {
             try (Tunnel tunnel = new Tunnel(protocol, port(broker.broker().port(), protocol))) {
-                PairWorkloads.Target target =
-                        new PairWorkloads.Target(tunnel.port(), tunnel.port(), List.of(broker.pid()));
+                Target target = Target.of(Endpoint.loopback(tunnel.port()), List.of(broker.pid()));
                 results.put(
                         protocol + ", messages per CPU-second",
-                        target.saturate(1, warmUp, seconds).run().perCpuSecond());
+                        PairWorkloads.saturate(target, 1, warmUp, seconds).run().perCpuSecond());
             }
         }
         return results;

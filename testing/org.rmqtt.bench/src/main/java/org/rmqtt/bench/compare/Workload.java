@@ -12,7 +12,6 @@ import org.HdrHistogram.Histogram;
 import org.rmqtt.bench.load.ConnectLoad;
 import org.rmqtt.bench.load.FilterLoad;
 import org.rmqtt.bench.load.LoadRun;
-import org.rmqtt.bench.load.LoadSettings;
 import org.rmqtt.bench.load.LoadSettings.Shape;
 import org.rmqtt.bench.load.RetainedLoad;
 import org.rmqtt.bench.load.StuckReader;
@@ -55,6 +54,23 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
         Map<String, Double> on(BrokerUnderTest.Running broker, int warmUpSeconds, int seconds) throws IOException;
     }
 
+    /** A run that needs only the broker's address, and therefore also works with {@code --broker}. */
+    @FunctionalInterface
+    interface NetworkRun extends Run {
+        Map<String, Double> against(Target target, int warmUpSeconds, int seconds) throws IOException;
+
+        @Override
+        default Map<String, Double> on(BrokerUnderTest.Running broker, int warmUpSeconds, int seconds)
+                throws IOException {
+            return against(Target.of(broker), warmUpSeconds, seconds);
+        }
+    }
+
+    /** Whether it can run against any broker; the others compare configurations of this one, or control its process. */
+    boolean supportsExternalBrokers() {
+        return run instanceof NetworkRun && peers.contains("mosquitto");
+    }
+
     /** All there are, by name. */
     static Map<String, Workload> all() {
         return Stream.of(
@@ -89,13 +105,19 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                         new Workload("start", true, ALL, Workload::start),
                         new Workload("cold-start", true, List.of("rmqtt-cold"), Workload::start),
                         new Workload("cold-first-start", true, List.of("rmqtt-new"), Workload::start),
-                        new Workload("fleet", false, REAL, PairWorkloads::fleet),
+                        network("fleet", false, REAL, PairWorkloads::fleet),
+                        network("suite-connect", true, REAL, SuiteWorkloads::connect),
+                        network("suite-fan-out", true, REAL, SuiteWorkloads.traffic(Shape.FAN_OUT)),
+                        network("suite-pairs", true, REAL, SuiteWorkloads.traffic(Shape.PAIRS)),
+                        network("suite-fan-in", true, REAL, SuiteWorkloads.traffic(Shape.FAN_IN)),
                         new Workload("cluster-qos2", false, List.of("rmqtt"), PairWorkloads::clusterQos2),
                         new Workload("cluster-fleet", false, List.of("rmqtt"), PairWorkloads::clusterFleet),
                         new Workload("cluster-storms", true, List.of("rmqtt"), StormWorkloads::cluster),
                         new Workload("transports", false, List.of("rmqtt-transports"), TransportWorkload::run),
                         new Workload("connect", true, ALL, Workload::connect),
                         new Workload("storms", true, ALL, StormWorkloads::single),
+                        new Workload("mix-single", true, List.of("rmqtt"), MixWorkloads::single),
+                        new Workload("mix-cluster", true, List.of("rmqtt"), MixWorkloads::cluster),
                         new Workload("small", true, List.of("rmqtt-small", "mosquitto"), Workload::small),
                         new Workload("tls-handshakes", false, SECURE, TlsWorkloads::handshakes),
                         new Workload("tls-pairs", false, SECURE, TlsWorkloads::pairs),
@@ -110,17 +132,29 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
                 .collect(Collectors.toMap(Workload::name, w -> w, (a, b) -> a, LinkedHashMap::new));
     }
 
+    private static Workload network(String name, boolean fresh, List<String> peers, NetworkRun run) {
+        return new Workload(name, fresh, peers, run);
+    }
+
     private static Workload steady(String name, List<String> peers, Shape shape, int connections, int qos, int window) {
-        return new Workload(name, false, peers, (broker, warmUp, seconds) -> {
+        return network(name, false, peers, (target, warmUp, seconds) -> {
             Plan plan = new Plan(shape, connections, qos, PAYLOAD, window, 0);
-            return Map.of(
-                    "messages per CPU-second", plan.on(broker, warmUp, seconds).perCpuSecond());
+            return throughput(target.load(plan, warmUp, seconds).run());
         });
     }
 
+    static Map<String, Double> throughput(LoadRun.Result result) {
+        Map<String, Double> metrics = new LinkedHashMap<>();
+        metrics.put("messages per CPU-second", result.perCpuSecond());
+        metrics.put("messages per second", result.perSecond());
+        metrics.put("p99 ms", result.latency().getValueAtPercentile(99) / 1e6);
+        return metrics;
+    }
+
     private static Workload rate(String name, List<String> peers, int qos) {
-        return new Workload(name, false, peers, (broker, warmUp, seconds) -> {
-            LoadRun.Result result = new Plan(Shape.PAIRS, 50, qos, PAYLOAD, 16, 5000).on(broker, warmUp, seconds);
+        return network(name, false, peers, (target, warmUp, seconds) -> {
+            Plan plan = new Plan(Shape.PAIRS, 50, qos, PAYLOAD, 16, 5000);
+            LoadRun.Result result = target.load(plan, warmUp, seconds).run();
             Histogram latency = result.latency();
             Map<String, Double> figures = new LinkedHashMap<>();
             figures.put("p50 ms", latency.getValueAtPercentile(50) / 1e6);
@@ -134,11 +168,7 @@ record Workload(String name, boolean fresh, List<String> peers, Run run) {
     /** What differs from one load to the other; the rest is said when it runs. */
     record Plan(Shape shape, int connections, int qos, int payload, int window, int rate) {
         LoadRun.Result on(BrokerUnderTest.Running broker, int warmUp, int seconds) throws IOException {
-            int port = broker.broker().port();
-            List<Long> pids = List.of(broker.pid());
-            return new LoadRun(new LoadSettings(
-                            shape, port, port, pids, connections, qos, payload, window, rate, warmUp, seconds))
-                    .run();
+            return Target.of(broker).load(this, warmUp, seconds).run();
         }
     }
 

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** The CPU time and memory of some processes from {@code /proc}. */
+/** The CPU time and memory of some processes from {@code /proc}; NaN if there are no processes. */
 public final class BrokerCpu {
     private static final double TICKS_PER_SECOND = 100;
     private static final int SAMPLE_MILLIS = 300;
@@ -26,7 +26,7 @@ public final class BrokerCpu {
 
     /** User and system time of all in seconds. */
     public double seconds() throws IOException {
-        double sum = 0;
+        double sum = pids.isEmpty() ? Double.NaN : 0;
         for (long pid : pids) {
             sum += seconds(pid);
         }
@@ -53,7 +53,7 @@ public final class BrokerCpu {
 
     /** Resident memory of all in MiB. */
     public double residentMiB() throws IOException {
-        double sum = 0;
+        double sum = pids.isEmpty() ? Double.NaN : 0;
         for (long pid : pids) {
             sum += residentMiB(pid);
         }

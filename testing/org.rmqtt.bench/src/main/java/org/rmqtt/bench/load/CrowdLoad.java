@@ -40,14 +40,18 @@ public final class CrowdLoad extends SteppedLoad {
         }
     }
 
+    static List<String> filters(int site, int device) {
+        List<String> filters = new ArrayList<>(List.of(EVERYBODY));
+        while (filters.size() < SUBSCRIPTIONS) {
+            filters.add("fleet/site/%05d/device/%06d/command/%d".formatted(site, device, filters.size()));
+        }
+        return filters;
+    }
+
     private void subscribeAll() throws IOException {
         long before = answers();
         for (int i = 0; i < clients.size(); i++) {
-            List<String> filters = new ArrayList<>(List.of(EVERYBODY));
-            while (filters.size() < SUBSCRIPTIONS) {
-                filters.add("fleet/site/%05d/device/%06d/command/%d".formatted(port, i, filters.size()));
-            }
-            clients.get(i).subscribe(filters, 1);
+            clients.get(i).subscribe(filters(port, i), 1);
             awaitAnswers(before + i + 1 - UNDER_WAY);
         }
         awaitAnswers(before + clients.size());

@@ -3,6 +3,7 @@ package org.rmqtt.bench.load;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The few MQTT 3.1.1 packets that a load needs, straight into byte buffers. */
 final class Frames {
@@ -14,20 +15,32 @@ final class Frames {
     static final int PUBREL = 6;
     static final int PUBCOMP = 7;
     static final int SUBACK = 9;
+    static final int PINGRESP = 13;
 
     private Frames() {}
 
     static byte[] connect(String clientId, boolean isClean) {
-        byte[] id = utf8(clientId);
-        ByteBuffer out = ByteBuffer.allocate(16 + id.length);
-        out.put((byte) 0x10).put((byte) (12 + id.length));
-        out.putShort((short) 4)
-                .put(utf8("MQTT"))
-                .put((byte) 4)
-                .put((byte) (isClean ? 2 : 0))
-                .putShort((short) 0);
-        out.putShort((short) id.length).put(id);
+        return connect(clientId, isClean, 0, "", "");
+    }
+
+    static byte[] connect(String clientId, boolean isClean, int keepAliveSeconds, String username, String password) {
+        List<byte[]> fields = Stream.of(clientId, username, password)
+                .filter(field -> !field.isEmpty())
+                .map(Frames::utf8)
+                .toList();
+        int length = 10 + fields.stream().mapToInt(field -> 2 + field.length).sum();
+        int flags = (isClean ? 2 : 0) | (username.isEmpty() ? 0 : 0x80) | (password.isEmpty() ? 0 : 0x40);
+        ByteBuffer out = ByteBuffer.allocate(8 + length);
+        out.put((byte) 0x10);
+        length(out, length);
+        out.putShort((short) 4).put(utf8("MQTT")).put((byte) 4).put((byte) flags);
+        out.putShort((short) keepAliveSeconds);
+        fields.forEach(field -> out.putShort((short) field.length).put(field));
         return done(out);
+    }
+
+    static byte[] ping() {
+        return new byte[] {(byte) 0xC0, 0};
     }
 
     static byte[] subscribe(int packetId, int qos, List<String> filters) {

@@ -65,8 +65,8 @@ public final class Load implements Callable<Integer> {
     public Integer call() throws IOException {
         LoadSettings settings = new LoadSettings(
                 shape,
-                port,
-                publishPort == 0 ? port : publishPort,
+                Endpoint.loopback(port),
+                Endpoint.loopback(publishPort == 0 ? port : publishPort),
                 pids,
                 connections,
                 qos,

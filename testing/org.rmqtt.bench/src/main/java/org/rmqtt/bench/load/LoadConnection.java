@@ -25,6 +25,7 @@ final class LoadConnection {
     private final int qos;
     private int nextPacketId = 1;
     private boolean isHung;
+    private boolean isSessionPresent;
 
     /** Connects; a publisher has a topic, a receiver a filter. */
     LoadConnection(LoadEvents run, Selector selector, InetSocketAddress address, String clientId, String topic, int qos)
@@ -42,18 +43,17 @@ final class LoadConnection {
             int qos,
             boolean isClean)
             throws IOException {
-        this(run, selector, address, clientId, topic, qos, isClean, null);
+        this(run, selector, address, Frames.connect(clientId, isClean), topic, qos, null);
     }
 
-    /** The same over TLS, unless that is null. */
+    /** Connects with this CONNECT packet, over TLS unless that is null. */
     LoadConnection(
             LoadEvents run,
             Selector selector,
             InetSocketAddress address,
-            String clientId,
+            byte[] connect,
             String topic,
             int qos,
-            boolean isClean,
             SSLContext tls)
             throws IOException {
         this.run = run;
@@ -64,7 +64,12 @@ final class LoadConnection {
         channel = tls == null ? socket : new TlsChannel(socket, tls.createSSLEngine());
         socket.configureBlocking(false);
         key = socket.register(selector, SelectionKey.OP_READ, this);
-        write(Frames.connect(clientId, isClean));
+        write(connect);
+    }
+
+    /** The Session Present flag of the CONNACK. */
+    boolean isSessionPresent() {
+        return isSessionPresent;
     }
 
     void subscribe(String filter, int subscribeQos) throws IOException {
@@ -108,11 +113,15 @@ final class LoadConnection {
         }
         for (SelectionKey key : selector.selectedKeys()) {
             LoadConnection connection = (LoadConnection) key.attachment();
-            if (key.isWritable()) {
-                connection.flush();
-            }
-            if (key.isReadable()) {
-                connection.read();
+            try {
+                if (key.isWritable()) {
+                    connection.flush();
+                }
+                if (key.isReadable()) {
+                    connection.read();
+                }
+            } catch (IOException e) {
+                connection.run.failed(connection, e);
             }
         }
         selector.selectedKeys().clear();
@@ -191,8 +200,19 @@ final class LoadConnection {
 
     private void handle(int first, int end) {
         switch (first >> 4) {
-            case Frames.CONNACK -> run.connected(this, in.get(in.position() + 1));
-            case Frames.SUBACK -> run.subscribed(this);
+            case Frames.CONNACK -> {
+                isSessionPresent = (in.get() & 1) != 0;
+                run.connected(this, in.get());
+            }
+            case Frames.SUBACK -> {
+                if (in.get(end - 1) < 0) {
+                    throw new IllegalStateException("the broker refused a subscription");
+                }
+                run.subscribed(this);
+            }
+            case Frames.PINGRESP -> {
+                // only the PINGREQ matters
+            }
             case Frames.PUBLISH -> received(first >> 1 & 3, end);
             case Frames.PUBACK, Frames.PUBCOMP -> run.acknowledged();
             case Frames.PUBREC -> ack(Frames.PUBREL, in.getShort(in.position()));

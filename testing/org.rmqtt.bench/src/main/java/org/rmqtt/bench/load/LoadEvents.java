@@ -1,5 +1,7 @@
 package org.rmqtt.bench.load;
 
+import java.io.IOException;
+
 /** What the connections of a load tell it, on its thread. */
 interface LoadEvents {
     /** CONNACK. */
@@ -13,4 +15,9 @@ interface LoadEvents {
 
     /** A message arrived. */
     void received(long sentNanos);
+
+    /** A connection was closed or reset. That ends the load, unless it overrides this. */
+    default void failed(LoadConnection connection, IOException cause) throws IOException {
+        throw cause;
+    }
 }

@@ -1,7 +1,6 @@
 package org.rmqtt.bench.load;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.nio.channels.Selector;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +32,7 @@ public final class LoadRun implements LoadEvents {
     private final long copies;
     private boolean measuring;
     private boolean isClean = true;
+    private long limit = Long.MAX_VALUE;
 
     /** A run that has not begun. */
     public LoadRun(LoadSettings settings) throws IOException {
@@ -51,6 +51,12 @@ public final class LoadRun implements LoadEvents {
     /** Gives publishers and subscribers persistent sessions, which are deleted after the run. */
     public LoadRun persistent() {
         isClean = false;
+        return this;
+    }
+
+    /** Ends a closed loop as soon as this many published messages have arrived. */
+    public LoadRun limitedTo(long messages) {
+        limit = messages;
         return this;
     }
 
@@ -99,11 +105,8 @@ public final class LoadRun implements LoadEvents {
     }
 
     private void connect() throws IOException {
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", settings.port());
         for (int i = 0; i < settings.receivers(); i++) {
-            LoadConnection receiver =
-                    new LoadConnection(this, selector, address, "r" + run + i, null, settings.qos(), isClean, tls);
-            receivers.add(receiver);
+            receivers.add(open(settings.subscribeAt(), "r" + run + i, null));
             await(i + 1 - SETUP_WINDOW);
         }
         await(receivers.size());
@@ -114,14 +117,16 @@ public final class LoadRun implements LoadEvents {
         }
         await(receivers.size());
         ready = 0;
-        InetSocketAddress publishAddress = new InetSocketAddress("127.0.0.1", settings.publishPort());
         for (int i = 0; i < settings.publishers(); i++) {
-            LoadConnection publisher = new LoadConnection(
-                    this, selector, publishAddress, "p" + run + i, settings.topic(i), settings.qos(), isClean, tls);
-            publishers.add(publisher);
+            publishers.add(open(settings.publishAt(), "p" + run + i, settings.topic(i)));
             await(i + 1 - SETUP_WINDOW);
         }
         await(publishers.size());
+    }
+
+    private LoadConnection open(Endpoint at, String clientId, String topic) throws IOException {
+        byte[] connect = at.connectPacket(clientId, isClean, 0);
+        return new LoadConnection(this, selector, at.address(), connect, topic, settings.qos(), tls);
     }
 
     private void await(long count) throws IOException {
@@ -138,7 +143,7 @@ public final class LoadRun implements LoadEvents {
         long nextSend = System.nanoTime();
         long interval = settings.rate() == 0 ? 0 : SECOND / settings.rate();
         int next = 0;
-        while (System.nanoTime() < end) {
+        while (System.nanoTime() < end && arrived / copies < limit) {
             if (interval == 0) {
                 fill();
                 LoadConnection.turn(selector, 1);
@@ -163,7 +168,7 @@ public final class LoadRun implements LoadEvents {
             return;
         }
         long now = System.nanoTime();
-        for (long i = 0; i < free; i++) {
+        for (long i = 0; i < free && sent < limit; i++) {
             publishers.get((int) (sent++ % publishers.size())).publish(settings.payload(), now);
         }
         flushAll();

@@ -6,8 +6,8 @@ import java.util.List;
  * What a run does.
  *
  * @param shape who sends to whom
- * @param port where the broker listens on the loopback address
- * @param publishPort where the publishers connect: another node of a cluster, or the same port
+ * @param subscribeAt where the subscribers connect
+ * @param publishAt where the publishers connect: another node of a cluster, or the same endpoint
  * @param brokerPids the processes whose CPU time counts
  * @param connections receivers of a fan-out, pairs, or publishers of a fan-in
  * @param qos 0 to 2
@@ -19,8 +19,8 @@ import java.util.List;
  */
 public record LoadSettings(
         Shape shape,
-        int port,
-        int publishPort,
+        Endpoint subscribeAt,
+        Endpoint publishAt,
         List<Long> brokerPids,
         int connections,
         int qos,

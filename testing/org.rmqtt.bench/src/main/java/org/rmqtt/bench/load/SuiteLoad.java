@@ -1,0 +1,180 @@
+package org.rmqtt.bench.load;
+
+import java.io.IOException;
+import java.nio.channels.Selector;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.HdrHistogram.Histogram;
+import org.jetbrains.annotations.Nullable;
+
+/**
+ * The clients of the Open MQTT Benchmark Suite: clean sessions, a Keep Alive of 300 s, and fixed rates. It sleeps between packets, so
+ * latencies count from the actual send time. An instance runs once, on one thread.
+ */
+public final class SuiteLoad implements LoadEvents, AutoCloseable {
+    private static final int KEEP_ALIVE_SECONDS = 300;
+    private static final int SETUP_WINDOW = 64;
+    private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
+    private static final long SETUP_TIMEOUT = 60 * SECOND;
+
+    /** A message or CONNACK that has not arrived so long after the last packet was sent counts as a failure. */
+    private static final long DRAIN_TIMEOUT = 10 * SECOND;
+
+    private final Selector selector = Selector.open();
+    private final String prefix = "o" + Long.toString(System.nanoTime(), 36) + "x";
+    private final List<LoadConnection> connections = new ArrayList<>();
+    private final Map<LoadConnection, Long> connectNanos = new HashMap<>();
+    private final Histogram latency = new Histogram(3);
+    private final BrokerCpu cpu;
+    private long measuredFrom = Long.MAX_VALUE;
+    private long nextPing = System.nanoTime() + KEEP_ALIVE_SECONDS * SECOND / 2;
+    private int pinged;
+    private int responses;
+
+    /**
+     * The results of a scenario. CPU and memory are NaN if no process is known.
+     *
+     * @param successRate the share of the expected deliveries or CONNACKs that arrived
+     * @param latency of these, in nanoseconds
+     * @param cores CPU time of the broker per second
+     */
+    public record Result(double successRate, Histogram latency, double cores, double residentMiB) {}
+
+    /** For a broker with these processes. */
+    public SuiteLoad(List<Long> pids) throws IOException {
+        cpu = new BrokerCpu(pids);
+    }
+
+    /** Connects clients at a fixed rate per second, and keeps them connected. The latency is the time to CONNACK. */
+    public Result connect(Endpoint at, int clients, int rate, int holdSeconds) throws IOException {
+        double cpuBefore = cpu.seconds();
+        long start = System.nanoTime();
+        for (int i = 0; i < clients; i++) {
+            runUntil(start + i * SECOND / rate, () -> false);
+            long now = System.nanoTime();
+            connectNanos.put(open(at, null, 0), now);
+        }
+        runUntil(System.nanoTime() + DRAIN_TIMEOUT, connectNanos::isEmpty);
+        runUntil(System.nanoTime() + holdSeconds * SECOND, () -> false);
+        return result(clients, cores(cpuBefore, start));
+    }
+
+    /** Publishes at the rate of the settings, with the publishers evenly spread over time. */
+    public Result publish(LoadSettings settings) throws IOException {
+        List<LoadConnection> publishers = setUp(settings);
+        publish(settings, publishers, settings.warmUpSeconds());
+        double cpuBefore = cpu.seconds();
+        measuredFrom = System.nanoTime();
+        long expected = publish(settings, publishers, settings.seconds()) * settings.copies();
+        double cores = cores(cpuBefore, measuredFrom);
+        runUntil(System.nanoTime() + DRAIN_TIMEOUT, () -> latency.getTotalCount() >= expected);
+        return result(expected, cores);
+    }
+
+    private List<LoadConnection> setUp(LoadSettings settings) throws IOException {
+        for (int i = 0; i < settings.receivers(); i++) {
+            open(settings.subscribeAt(), null, settings.qos());
+            awaitResponses(connections.size() - SETUP_WINDOW);
+        }
+        List<LoadConnection> publishers = new ArrayList<>();
+        for (int i = 0; i < settings.publishers(); i++) {
+            publishers.add(open(settings.publishAt(), settings.topic(i), settings.qos()));
+            awaitResponses(connections.size() - SETUP_WINDOW);
+        }
+        awaitResponses(connections.size());
+        for (int i = 0; i < settings.receivers(); i++) {
+            connections.get(i).subscribe(settings.filter(i), settings.qos());
+        }
+        awaitResponses(connections.size() + settings.receivers());
+        return publishers;
+    }
+
+    private long publish(LoadSettings settings, List<LoadConnection> publishers, int seconds) throws IOException {
+        long start = System.nanoTime();
+        long messages = (long) settings.rate() * seconds;
+        for (long i = 0; i < messages; i++) {
+            LoadConnection publisher = publishers.get((int) (i % publishers.size()));
+            publisher.publish(settings.payload(), System.nanoTime());
+            publisher.flush();
+            runUntil(start + (i + 1) * SECOND / settings.rate(), () -> false);
+        }
+        return messages;
+    }
+
+    private LoadConnection open(Endpoint at, @Nullable String topic, int qos) throws IOException {
+        byte[] connect = at.connectPacket(prefix + connections.size(), true, KEEP_ALIVE_SECONDS);
+        LoadConnection connection = new LoadConnection(this, selector, at.address(), connect, topic, qos, null);
+        connections.add(connection);
+        return connection;
+    }
+
+    private void awaitResponses(int count) throws IOException {
+        runUntil(System.nanoTime() + SETUP_TIMEOUT, () -> responses >= count);
+        if (responses < count) {
+            throw new IOException("timeout waiting for CONNACK or SUBACK");
+        }
+    }
+
+    private void runUntil(long endNanos, BooleanSupplier isDone) throws IOException {
+        // Also when it is behind schedule, it must read what has arrived.
+        LoadConnection.turn(selector, 0);
+        for (long now = System.nanoTime(); now < endNanos && !isDone.getAsBoolean(); now = System.nanoTime()) {
+            while (nextPing <= now && !connections.isEmpty()) {
+                connections.get(pinged++ % connections.size()).write(Frames.ping());
+                // A round over all connections lasts a third of the Keep Alive.
+                nextPing += KEEP_ALIVE_SECONDS * SECOND / 3 / connections.size();
+            }
+            long millis = TimeUnit.NANOSECONDS.toMillis(Math.min(endNanos, nextPing) - now);
+            LoadConnection.turn(selector, Math.max(1, millis));
+        }
+    }
+
+    private double cores(double cpuBefore, long startNanos) throws IOException {
+        return (cpu.seconds() - cpuBefore) * SECOND / (System.nanoTime() - startNanos);
+    }
+
+    private Result result(long expected, double cores) throws IOException {
+        return new Result((double) latency.getTotalCount() / expected, latency, cores, cpu.residentMiB());
+    }
+
+    @Override
+    public void connected(LoadConnection connection, int returnCode) {
+        if (returnCode != 0) {
+            throw new IllegalStateException("the broker refused a connection with return code " + returnCode);
+        }
+        responses++;
+        Long start = connectNanos.remove(connection);
+        if (start != null) {
+            latency.recordValue(System.nanoTime() - start);
+        }
+    }
+
+    @Override
+    public void subscribed(LoadConnection connection) {
+        responses++;
+    }
+
+    @Override
+    public void acknowledged() {
+        // Only deliveries count.
+    }
+
+    @Override
+    public void received(long sentNanos) {
+        if (sentNanos >= measuredFrom) {
+            latency.recordValue(Math.max(0, System.nanoTime() - sentNanos));
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (LoadConnection connection : connections) {
+            connection.close();
+        }
+        selector.close();
+    }
+}
