@@ -23,8 +23,7 @@ if not exist "%jar%" goto no_jar
 
 :run
 rem The script rmqttd gives the reasons for these flags.
-set "flags=-XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED -XX:MetaspaceSize=96m"
-set "flags=%flags% -Dio.netty.tryReflectionSetAccessible=false -Dio.netty.leakDetection.level=disabled -Dio.netty.jfr.enabled=false"
+set "flags=-XX:+ExitOnOutOfMemoryError --enable-native-access=ALL-UNNAMED -Dio.netty.jfr.enabled=false -Dio.netty.leakDetection.level=disabled"
 "%java%" --sun-misc-unsafe-memory-access=allow -version >nul 2>nul
 if not errorlevel 1 set "flags=%flags% --sun-misc-unsafe-memory-access=allow"
 "%java%" %flags% %RMQTT_JAVA_OPTS% "-Drmqtt.home=%broker_home%" -jar "%jar%" %*

@@ -56,9 +56,6 @@ final class Installation {
     /** A plug-in with this one starts before clients can connect, so it is installed with what they need. */
     private static final String FIRST_HEADER = "RMQTT-First";
 
-    /** A system property: set in a run whose classes the JVM archives. */
-    private static final String ARCHIVES = "rmqtt.archives.classes";
-
     private static final String FILE_INSTALL = "org.apache.felix.fileinstall";
 
     private final BundleContext context;
@@ -80,7 +77,7 @@ final class Installation {
      * Installs what clients need, or everything: if it is not known yet what they do, and if plug-ins may come that want what is
      * there for others.
      */
-    synchronized void installFirst() throws BundleException, IOException {
+    synchronized void installFirst(boolean tracksClasses) throws BundleException, IOException {
         Set<String> first = FirstBundles.read(store);
         known = !first.isEmpty();
         boolean all = !known || hotDeployment;
@@ -90,7 +87,7 @@ final class Installation {
                     .sorted()
                     .forEach(file -> (all || first.contains(file.getFileName().toString()) ? now : rest).add(file));
         }
-        classes = new SeenClasses(context, !known, Boolean.getBoolean(ARCHIVES));
+        classes = new SeenClasses(context, !known, tracksClasses);
         List<Bundle> installed = install(all ? pluginsLast(now) : now);
         loading = new FirstClasses(store, installed).begin();
         start(installed);
@@ -114,7 +111,7 @@ final class Installation {
         }
     }
 
-    /** For the JVM, which archives them when it ends. */
+    /** For the class archive. */
     void linkClasses() {
         SeenClasses seen = classes;
         if (seen != null) {

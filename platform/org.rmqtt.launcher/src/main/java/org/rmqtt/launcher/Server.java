@@ -52,6 +52,7 @@ final class Server implements AutoCloseable {
     private final AtomicBoolean stopping = new AtomicBoolean();
     private final CountDownLatch booting = new CountDownLatch(1);
     private final CountDownLatch started = new CountDownLatch(1);
+    private final ClassArchive archive = new ClassArchive();
     private volatile Installation installation;
 
     Server(CommandLineOptions options, NodeDirectories directories) throws IOException {
@@ -67,9 +68,9 @@ final class Server implements AutoCloseable {
         OwnerOnly.restrictDirectory(cache);
         BundleContext context = framework.getBundleContext();
         installation = new Installation(context, bundles);
-        installation.installFirst();
+        installation.installFirst(archive.tracksClasses());
         context.registerService(Runnable.class, this::installRest, new Hashtable<>(Map.of(INSTALLS, "rest")));
-        context.addServiceListener((AllServiceListener) event -> booting.countDown(), BOOTING);
+        context.addServiceListener((AllServiceListener) event -> coreStarted(), BOOTING);
         context.addServiceListener(event -> started.countDown(), STARTED);
         context.addBundleListener((SynchronousBundleListener) this::bundleChanged);
         framework.start();
@@ -87,7 +88,15 @@ final class Server implements AutoCloseable {
         }
     }
 
+    private void coreStarted() {
+        archive.coreStarted();
+        booting.countDown();
+    }
+
     private void bundleChanged(BundleEvent event) {
+        if (event.getType() == BundleEvent.STARTING) {
+            archive.bundleStarting(event.getBundle());
+        }
         if (event.getType() == BundleEvent.STOPPING && event.getBundle().getBundleId() == Constants.SYSTEM_BUNDLE_ID) {
             booting.countDown();
             started.countDown();
@@ -131,7 +140,7 @@ final class Server implements AutoCloseable {
         }
         try {
             Installation begun = installation;
-            if (begun != null) {
+            if (begun != null && (archive.isDue() || ClassArchive.isWrittenByJvm())) {
                 begun.linkClasses();
             }
             framework.stop();
@@ -142,6 +151,9 @@ final class Server implements AutoCloseable {
             }
             // or the next start would do it, which somebody waits for
             FolderTrees.delete(cache);
+            if (archive.isDue()) {
+                archive.write();
+            }
         } catch (IOException e) {
             LOG.debug("Failed to delete the framework cache; the next start will delete it", e);
         } catch (BundleException e) {

@@ -12,6 +12,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Jvm;
 import org.rmqtt.itest.fixture.RawClient;
@@ -53,8 +55,10 @@ class ServerIT {
     @ParameterizedTest
     @CsvSource({
         "small, -Dx=y, Serial",
-        "large, -Dx=y, Parallel",
-        "large, -XX:+UseG1GC, G1",
+        "large, -Xmx2g, Parallel",
+        "large, -Xmx2100m, G1",
+        "large, -XX:MaxRAM=8g -XX:MaxRAMPercentage=70, G1",
+        "large, -Xmx8g -XX:+UseSerialGC, Serial",
         "small, -XX:+UseParallelGC, Parallel"
     })
     void theScriptChoosesACollectorUnlessOneIsNamed(String machine, String option, String collector) throws Exception {
@@ -69,31 +73,10 @@ class ServerIT {
     }
 
     @ParameterizedTest
-    @CsvSource({
-        "rmqtt-cluster-raft, -Xmx2g, Parallel",
-        "rmqtt-cluster-raft, -Xmx2100m, G1",
-        "rmqtt-cluster-raft, -XX:MaxRAM=8g -XX:MaxRAMPercentage=70, G1",
-        "rmqtt-cluster-raft, -Xmx8g -XX:+UseSerialGC, Serial",
-        "rmqtt-retainer, -Xmx8g, Parallel"
-    })
-    void aClusterNodeWithALargeHeapGetsShortPauses(String plugin, String options, String collector) throws Exception {
-        try (BrokerProcess version = withArchive()
-                .key("plugins.default_startups", "['" + plugin + "']")
-                .environment("RMQTT_MACHINE", "large")
-                .environment("RMQTT_JAVA_OPTS", "-Xlog:gc " + options)
-                .arguments("--version")
-                .launch()) {
-            assertThat(version.awaitLine(line -> line.contains("Using "))).endsWith(collector);
-            assertThat(version.awaitExit()).isZero();
-        }
-    }
-
-    @Test
-    void theScriptStartsItWithAnAgent() throws Exception {
-        try (BrokerProcess broker = withArchive()
-                .environment(
-                        "RMQTT_JAVA_OPTS", "-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0")
-                .start()) {
+    @ValueSource(strings = {"-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0", "-Xshare:off"})
+    void theScriptStartsAJvmThatCannotWriteAClassArchive(String option) throws Exception {
+        try (BrokerProcess broker =
+                withArchive().environment("RMQTT_JAVA_OPTS", option).start()) {
             RawClient.connect3(broker.port(), "c", true).disconnect();
         }
     }
@@ -105,6 +88,7 @@ class ServerIT {
                 withArchive().key("listener.tcp.external.max_qos_allowed", "7").launch()) {
             assertThat(refused.awaitExit()).isEqualTo(1);
         }
+        assertThat(directory).isDirectoryNotContaining("glob:**.jsa*");
         try (BrokerProcess first = withArchive().start()) {
             RawClient.connect3(first.port(), "c", true).disconnect();
             assertThat(first.terminate()).isZero();
@@ -128,20 +112,24 @@ class ServerIT {
         }
     }
 
-    @ParameterizedTest
-    @CsvSource({"rmqtt-retainer,true", "rmqtt-cluster-raft,false"})
-    void aNodeOfAClusterDoesNotStayAwayToWriteItsClasses(String plugin, boolean writes) throws Exception {
+    @Test
+    void aNodeThatBecameClusteredAtRunTimeWritesNoClassArchive() throws Exception {
         Path old = Files.writeString(directory.resolve("rmqtt.jar.1.17.0.1.jsa"), "of a jar that was here before");
-        try (BrokerProcess refused = withArchive()
+        try (BrokerProcess node = withArchive()
                 .environment("RMQTT_JAVA_OPTS", "-XX:+PrintCommandLineFlags")
-                .key("plugins.default_startups", "[\"" + plugin + "\"]")
-                .key("listener.tcp.external.max_qos_allowed", "7")
-                .launch()) {
-            assertThat(refused.awaitExit()).isEqualTo(1);
-            refused.awaitLine(line -> line.contains("+PrintCommandLineFlags"));
-            assertThat(refused.output().contains("ArchiveClassesAtExit")).isEqualTo(writes);
+                .plugin("rmqtt-cluster-broadcast", "node_grpc_addrs = ['1@127.0.0.1:" + BrokerProcess.freePort() + "']")
+                .key("plugins.default_startups", "['rmqtt-http-api']")
+                .start()) {
+            assertThat(node.output()).contains("+RecordDynamicDumpInfo");
+            Api api = new Api(node);
+            api.await("/nodes", answer -> answer.status() == 200);
+            assertThat(api.call("PUT", "/plugins/1/rmqtt-cluster-broadcast/load", null)
+                            .status())
+                    .isEqualTo(200);
+            assertThat(node.terminate()).isZero();
         }
         assertThat(old).doesNotExist();
+        assertThat(directory).isDirectoryNotContaining("glob:**.jsa*");
     }
 
     @Test
