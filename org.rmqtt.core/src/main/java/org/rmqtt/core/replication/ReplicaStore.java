@@ -1,6 +1,5 @@
 package org.rmqtt.core.replication;
 
-import java.util.function.BooleanSupplier;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -10,6 +9,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -81,7 +81,12 @@ public final class ReplicaStore {
      * @param isRewound whether the shared state is replaying its log, and so may not know a client yet
      * @param cleaner removes the records of large replicas that are dropped, so that the applier and the loops do not wait for that
      */
-    public ReplicaStore(long ownNode, NodeJournal node, Function<String, ClientRecord> clients, BooleanSupplier isRewound, Executor cleaner) {
+    public ReplicaStore(
+            long ownNode,
+            NodeJournal node,
+            Function<String, ClientRecord> clients,
+            BooleanSupplier isRewound,
+            Executor cleaner) {
         this.isRewound = isRewound;
         this.cleaner = cleaner;
         this.ownNode = ownNode;

@@ -1,6 +1,5 @@
 package org.rmqtt.core.session;
 
-import org.rmqtt.core.inbox.Inbox;
 import java.util.ArrayDeque;
 import java.util.List;
 import org.rmqtt.api.connection.Connection;
@@ -14,6 +13,7 @@ import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubComp;
 import org.rmqtt.api.packet.PubRec;
 import org.rmqtt.api.packet.PubRel;
+import org.rmqtt.core.inbox.Inbox;
 
 /**
  * The QoS 1 and 2 messages that have been sent to a client: the receive window, acknowledgements and retransmission. Confined to

@@ -2,11 +2,11 @@ package org.rmqtt.core.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.inbox.InboxScan;
 import org.rmqtt.core.inbox.MemoryQuota;
@@ -29,8 +29,8 @@ import org.rmqtt.wire.KeptProto;
 class ReplicaStoreTest {
     private static final long INBOX = 7;
 
-    private final ReplicaStore store =
-            new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, () -> false, Runnable::run);
+    private final ReplicaStore store = new ReplicaStore(
+            3, new NodeJournal(new SeededEnvironment(1)), clientId -> null, () -> false, Runnable::run);
 
     /** A client has left this node, come back and left again; the second session, which has nothing yet, is the quicker one. */
     @Test
@@ -171,8 +171,8 @@ class ReplicaStoreTest {
         BrokerState state = stateWithClientOnNode1();
         InboxPlace place = state.client("c").inbox();
         assertThat(place.isDroppedBy(3)).isTrue();
-        ReplicaStore third =
-                new ReplicaStore(3, new NodeJournal(new SeededEnvironment(1)), state::client, () -> false, Runnable::run);
+        ReplicaStore third = new ReplicaStore(
+                3, new NodeJournal(new SeededEnvironment(1)), state::client, () -> false, Runnable::run);
         third.take(CopyChangeProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())

@@ -105,7 +105,8 @@ class InflightRecoveryTest extends ClusterScenario {
         subscribers.forEach(each -> assertThat(connect(each, 1)).isTrue());
         settle();
 
-        subscribers.forEach(each -> assertThat(each.isQuiet()).as(each.describe()).isTrue());
+        subscribers.forEach(
+                each -> assertThat(each.isQuiet()).as(each.describe()).isTrue());
     }
 
     /** With some seeds, the message behind the expiring ones is the one that is reserved. */
