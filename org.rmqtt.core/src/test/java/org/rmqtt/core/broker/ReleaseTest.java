@@ -56,9 +56,12 @@ class ReleaseTest {
         assertThat(publisher.isQuiet()).isFalse();
         publisher.lose(true);
         settle();
-        publisher.connect(broker, loop()).join();
+        // only a full disk lets the CONNACK pass without a write
+        disk.setRoom(false);
+        publisher.connect(broker, loop()).get(1, TimeUnit.MINUTES);
         settle();
         assertThat(publisher.isQuiet()).isFalse();
+        disk.setRoom(true);
         writeUntil(publisher::isQuiet);
     }
 
@@ -78,11 +81,12 @@ class ReleaseTest {
 
         Broker next = new Broker(SystemEnvironment.INSTANCE, 1, loops, new TopicTrees());
         next.journal().use(left);
-        assertThat(client.connect(next, loop()).get(1, TimeUnit.MINUTES)).isTrue();
+        CompletableFuture<Boolean> isPresent = client.connect(next, loop());
         until("all is finished", () -> {
             left.write();
-            return client.isQuiet();
+            return isPresent.isDone() && client.isQuiet();
         });
+        assertThat(isPresent).isCompletedWithValue(true);
         assertThat(client.taken()).containsExactly("one");
     }
 }
