@@ -13,15 +13,18 @@ import org.rmqtt.state.Command.NodeRef;
 final class FormerPlaces {
     private final Map<String, Place> places = new HashMap<>();
 
-    /** The node that had a client, and the index from which it had it. */
-    private record Place(NodeRef owner, long term) {}
+    /** The node that had the inbox of a client, and the index from which it had it. */
+    private record Place(NodeRef owner, long inbox, long term) {}
 
     FormerPlaces(BrokerState state) {
         for (ClientRecord client : state.clients()) {
             if (client.inbox() != null) {
                 places.put(
                         client.clientId(),
-                        new Place(client.owner(), client.inbox().term()));
+                        new Place(
+                                client.owner(),
+                                client.inbox().id(),
+                                client.inbox().term()));
             }
         }
     }
@@ -31,7 +34,9 @@ final class FormerPlaces {
         List<MovedClient> moved = new ArrayList<>();
         for (ClientRecord client : now.clients()) {
             Place old = client.inbox() == null ? null : places.get(client.clientId());
+            // messages for a session that has ended do not follow its successor
             if (old != null
+                    && old.inbox() == client.inbox().id()
                     && (old.owner().id() != client.owner().id()
                             || old.term() != client.inbox().term())) {
                 moved.add(new MovedClient(

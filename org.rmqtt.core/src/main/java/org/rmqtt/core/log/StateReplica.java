@@ -286,6 +286,7 @@ public final class StateReplica implements StateMachine, StateLog {
             bookmark.set("");
             BrokerState before = state;
             isRewound |= restored.appliedIndex() < applied;
+            restored.dateSubscriptions(before);
             state = restored;
             applied = restored.appliedIndex();
             Arrays.fill(digests, 0);

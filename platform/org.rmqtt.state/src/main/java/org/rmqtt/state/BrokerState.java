@@ -358,4 +358,21 @@ public final class BrokerState {
                 .filter(node -> node != nodeId)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
+
+    /**
+     * Sets {@link Subscription#since}, which a snapshot does not have, from the state that this one replaces. A subscription that is not
+     * in that state is newer than every message that was routed by it.
+     */
+    public void dateSubscriptions(BrokerState replaced) {
+        if (replaced.appliedIndex() > appliedIndex()) {
+            return;
+        }
+        for (ClientRecord client : clients()) {
+            ClientRecord known = replaced.client(client.clientId());
+            for (Subscription subscription : client.subscriptions()) {
+                Subscription same = known == null ? null : known.subscription(subscription.text());
+                subscription.setSince(same == null ? replaced.appliedIndex() + 1 : same.since());
+            }
+        }
+    }
 }

@@ -93,7 +93,10 @@ final class StateReader {
 
     private void client(ClientRecordProto proto) throws InvalidProtocolBufferException {
         ClientRecord client = data.create(proto.getClientId());
-        client.owner = new NodeRef(proto.getOwnerId(), proto.getOwnerIncarnation());
+        // the term of an inbox begins with its owner; it is 0 without an inbox
+        client.ownedBy(
+                new NodeRef(proto.getOwnerId(), proto.getOwnerIncarnation()),
+                proto.getInbox().getTerm());
         client.epoch = proto.getEpoch();
         client.connectionId = proto.getConnectionId();
         client.ownership = Ownership.decode(proto.getOwnership());

@@ -64,7 +64,7 @@ public final class Subscription {
         options = newOptions;
     }
 
-    /** The log index of the SUBSCRIBE; 0 if it came with a snapshot or an import. No part of the state. */
+    /** The log index of the SUBSCRIBE; a lower bound if it came with a snapshot or an import. No part of the state. */
     public long since() {
         return since;
     }
