@@ -426,6 +426,10 @@ final class ConnectFlow {
         return closed;
     }
 
+    boolean hasWill() {
+        return will != null;
+    }
+
     /** The will has been published already. */
     void dropWill() {
         will = null;

@@ -249,6 +249,12 @@ final class SessionClaim {
             abandon(flow.expirySeconds());
             return;
         }
+        if (flow.hasWill() && client.context().delivery().routing().isSuperseded(flow.name(), claim.epoch())) {
+            // the will may have been published already, and no message of the connection may follow it
+            abandon(flow.expirySeconds());
+            flow.refuse(SUPERSEDED);
+            return;
+        }
         flow.accept(claimed, claim);
     }
 

@@ -149,6 +149,12 @@ public final class RoutingTable implements StateObserver {
         return homes.containsKey(clientId);
     }
 
+    /** Whether a later claim has replaced the one of an epoch, or the session has ended; any thread. */
+    public boolean isSuperseded(String clientId, long epoch) {
+        ClientRecord client = shown.client(clientId);
+        return client == null || client.epoch() > epoch;
+    }
+
     /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */
     public SharedGroup.Member member(TopicFilter filter, String clientId) {
         SharedGroup group = group(filter);

@@ -2,9 +2,11 @@ package org.rmqtt.simulator.scenario;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -39,6 +41,28 @@ class WillAfterStallTest extends ClusterScenario {
         until("the device is connected again", device::isConnected);
         settle();
         assertThat(watcher.hasReceived(device.willText(0))).isEqualTo(!isGraceful);
+    }
+
+    @Test
+    void aConnectWhoseWillIsAlreadyDueIsRefused() {
+        SimNode node = startWithSeveralLoops();
+        persistent("device", 1).disconnect();
+        settle();
+        SimExecutor loop = node.process().loop(0).thread();
+        loop.setStalled(true);
+        SimClient first = new SimClient(cluster, "device", false).withWill(QoS.AT_LEAST_ONCE);
+        first.connect(node, 1);
+        settle();
+        SimClient second = new SimClient(cluster, "device", false);
+        second.connect(node, 1);
+        settle();
+
+        loop.setStalled(false);
+        until("the second connection is accepted", second::isConnected);
+        settle();
+
+        assertThat(first.visits().get(0).reason()).isEqualTo(ReasonCode.SERVER_BUSY);
+        assertThat(second.isConnected()).isTrue();
     }
 
     /** The seed decides the number of loops. */
