@@ -78,8 +78,12 @@ final class SessionCheck {
                 && timeline.has(Event.FAILURE, visit.node(), accepted, timeline.settledAfter(accepted));
     }
 
+    /** The end of the connection and the expiry are commands, so a proposal that a fault has lost delays them. */
     private boolean isLate(SimClient client, Visit before, Visit next) {
-        return next.startMillis() > before.brokerEndMillis() + client.sessionExpiryMillis() + EXPIRY_TOLERANCE_MILLIS
-                && timeline.isSteady(before.brokerEndMillis(), next.startMillis());
+        long due = before.brokerEndMillis() + client.sessionExpiryMillis();
+        return next.startMillis() > due + EXPIRY_TOLERANCE_MILLIS
+                && timeline.isSteady(before.brokerEndMillis(), next.startMillis())
+                && !timeline.has(
+                        Event.LOST_PROPOSAL, before.node(), before.brokerEndMillis(), due + EXPIRY_TOLERANCE_MILLIS);
     }
 }
