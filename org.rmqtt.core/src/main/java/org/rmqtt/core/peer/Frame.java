@@ -18,7 +18,8 @@ import org.rmqtt.wire.ItemProto;
 final class Frame {
     private static final int INDEX_TAG = tag(ItemProto.INDEX_FIELD_NUMBER, WireFormat.WIRETYPE_VARINT);
     private static final int BRIEF_TAG = tag(ItemProto.BRIEF_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-    private static final int FIRST_ITEMS = 128;
+    private static final int FIRST_ITEMS = 8;
+    private static final int GROWTH = 4;
     private static final long[] NONE_PARKED = {};
 
     final byte[] bytes;
@@ -130,9 +131,9 @@ final class Frame {
     private void found(CodedInputStream in) throws IOException {
         int length = in.readRawVarint32();
         if (count == offsets.length) {
-            offsets = Arrays.copyOf(offsets, count * 2);
-            lengths = Arrays.copyOf(lengths, count * 2);
-            indexes = Arrays.copyOf(indexes, count * 2);
+            offsets = Arrays.copyOf(offsets, count * GROWTH);
+            lengths = Arrays.copyOf(lengths, count * GROWTH);
+            indexes = Arrays.copyOf(indexes, count * GROWTH);
         }
         int offset = in.getTotalBytesRead();
         in.skipRawBytes(length);

@@ -359,7 +359,9 @@ public final class LaneSet implements Forwarder {
         if (lane.isFull() || lane.hasTooManyParked()) {
             congested.add(lane);
         }
-        scheduleFlush();
+        if (!lane.isLingering()) {
+            scheduleFlush();
+        }
     }
 
     private void scheduleFlush() {

@@ -44,6 +44,7 @@ final class OutLane {
     private final FrameWriter writer;
     private final KeptPicks kept;
     private final LoopMemory memory;
+    private final FrameLinger linger;
     private final Deque<Outgoing> unsent = new ArrayDeque<>();
     private final Deque<Outgoing> sent = new ArrayDeque<>();
     private final Deque<Long> frames = new ArrayDeque<>();
@@ -88,6 +89,7 @@ final class OutLane {
         this.hub = hub;
         this.writer = writer;
         this.kept = kept;
+        this.linger = new FrameLinger(hub.loop(PeerHub.loopOf(lane)), hub.env(), this::flush);
         this.stream = hub.env().randomLong();
         this.progressNanos = hub.env().nanoTime();
     }
@@ -135,6 +137,7 @@ final class OutLane {
         }
         unsent.add(suspected ? released(item) : item);
         weigh(item.size());
+        linger.onQueued(item.message(), unsent.size(), hub.settings().batchSize());
         if (unsent.size() == hub.settings().batchSize()) {
             // a full frame does not wait for the end of the turn: its messages are still in the caches;
             // what the network does not take is not written again for each item that follows
@@ -142,11 +145,17 @@ final class OutLane {
         }
     }
 
-    /** Sends what waits, as far as the network takes it. */
+    /** Whether the lane will flush itself shortly. */
+    boolean isLingering() {
+        return linger.isLingering();
+    }
+
+    /** Sends the queued items, unless they linger, as far as the network accepts them. */
     void flush() {
         Detours network = hub.network();
         blocked = network == null && !unsent.isEmpty();
         while (network != null
+                && !linger.isLingering()
                 && !unsent.isEmpty()
                 && frames.size() < hub.settings().windowFrames()) {
             int size = 0;
@@ -168,6 +177,7 @@ final class OutLane {
                 sent.add(unsent.poll());
             }
             frames.add(firstSent + sent.size() - 1);
+            linger.onSent();
             if (probe == NO_PROBE) {
                 probe = frames.peekLast();
                 probeNanos = hub.env().nanoTime();

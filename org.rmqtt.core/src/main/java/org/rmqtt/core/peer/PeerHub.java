@@ -150,7 +150,7 @@ public final class PeerHub implements PeerListener, StateObserver {
      * know the current terms, so this node would confirm changes of replicas that it has ignored.
      */
     boolean isSuspended(int lane) {
-        return lane >= CONTENT_LANES && isStateRewound.getAsBoolean();
+        return lane >= CONTENT_LANES && isStateRewound();
     }
 
     /** Whether the shared state has gone back to an earlier index since this node last joined; any thread. */

@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.simulator.kernel.Scheduler;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.state.Command;
@@ -111,5 +112,28 @@ class WorkCountTest extends ClusterScenario {
         start(1);
 
         assertThat(publishOnEach(pairs(100, 1), 100, QoS.EXACTLY_ONCE).fsyncs()).isBetween(1L, 50L);
+    }
+
+    @Test
+    void theMessagesOfAFleetShareFrames() {
+        start(3);
+        List<SimClient> publishers = pairs(100, 2);
+        publishOnEach(publishers, 1, QoS.AT_LEAST_ONCE);
+        int messages = 1000;
+
+        Work work = measure(() -> {
+            for (int i = 0; i < messages; i++) {
+                int pair = i % publishers.size();
+                String text = "fleet " + i;
+                cluster.scheduler().after(i * Scheduler.MILLIS / 2, () -> publishers
+                        .get(pair)
+                        .publish("t/" + pair, text, QoS.AT_LEAST_ONCE));
+            }
+        });
+
+        assertThat(publishers).allMatch(publisher -> publisher.acknowledged().size() == 11);
+        assertThat(work.frames())
+                .as("frames and acknowledgements at 2,000 messages/s")
+                .isBetween(1L, 600L);
     }
 }
