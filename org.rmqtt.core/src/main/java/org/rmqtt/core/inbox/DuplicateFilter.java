@@ -39,6 +39,9 @@ final class DuplicateFilter {
     /** Messages of any QoS that have followed the session from its previous node; null if there are none. */
     private Set<Long> recent;
 
+    /** See {@link #received}; 0 if there is none. */
+    private long lastReceived;
+
     private static final class Sequence {
         final SequenceWindow window = new SequenceWindow();
 
@@ -48,6 +51,9 @@ final class DuplicateFilter {
         long record;
         /** Whether the window has numbers that the record lacks. */
         boolean isDirty;
+
+        /** Whether the record is known to match the window up to {@link #recorded}. */
+        boolean isCovered;
     }
 
     /** Encoded only when it is written: under load, most are replaced before that. */
@@ -103,6 +109,7 @@ final class DuplicateFilter {
         Sequence sequence = sequence(number, log);
         sequence.window.add(number);
         sequence.isDirty = true;
+        sequence.isCovered &= number > sequence.recorded;
     }
 
     /** Notes a message that another sender may bring again soon. */
@@ -122,11 +129,21 @@ final class DuplicateFilter {
         }
     }
 
+    /** The client has sent PUBREC for a message, and all earlier entries are written. The next record may cover it in advance. */
+    void received(long number) {
+        lastReceived = number;
+    }
+
     /** Persists that the client has a message whose entry is about to be dropped; all earlier entries must be written. */
     void record(long number, InboxLog log) {
         Sequence sequence = sequence(number, log);
+        if (sequence.isCovered && number <= sequence.recorded && sequence.window.has(number)) {
+            return;
+        }
+        long upTo = key(lastReceived) == key(number) ? Math.max(lastReceived, number) : number;
         sequence.window.add(number);
-        sequence.recorded = sequence.recorded == 0 ? number : Math.max(sequence.recorded, number);
+        sequence.window.add(upTo);
+        sequence.recorded = sequence.recorded == 0 ? upTo : Math.max(sequence.recorded, upTo);
         write(sequence, log);
     }
 
@@ -143,6 +160,7 @@ final class DuplicateFilter {
 
     private static void write(Sequence sequence, InboxLog log) {
         long before = sequence.record;
+        sequence.isCovered = true;
         sequence.record = log.append(new Taken(sequence.recorded, sequence.window.missing(sequence.recorded)));
         log.drop(before);
     }

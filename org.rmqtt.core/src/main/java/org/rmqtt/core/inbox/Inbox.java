@@ -199,8 +199,11 @@ public final class Inbox {
         unloaded.add(record, packetId);
     }
 
-    /** PUBREC has arrived for the entry with this record. */
-    void acknowledged(long record) {
+    /** PUBREC has arrived for an entry, which had this record and has this number in the duplicate filter, or 0. */
+    void acknowledged(InboxEntry entry, long record, long number) {
+        if (number != 0 && entry.order() <= writtenOrder) {
+            duplicates().received(number);
+        }
         if (unloaded != null) {
             unloaded.remove(record);
         }

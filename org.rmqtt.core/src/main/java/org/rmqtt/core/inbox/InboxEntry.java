@@ -220,9 +220,10 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
     public void received(Runnable whenCommitted) {
         InboxLog log = inbox.log();
         long before = record;
-        record = log.append(new Released(packetId, filterNumber(), before));
+        long number = filterNumber();
+        record = log.append(new Released(packetId, number, before));
         log.drop(before);
-        inbox.acknowledged(before);
+        inbox.acknowledged(this, before, number);
         if (state == State.UNWRITTEN) {
             state = State.WRITTEN;
             log.whenCommitted(this);

@@ -150,4 +150,29 @@ class DuplicateFilterTest {
         process.loop.reach(TimeUnit.MINUTES.toMillis(2));
         assertThat(filter.contains(2, false)).isFalse();
     }
+
+    @Test
+    void oneRecordCoversAllMessagesThatTheClientHasReceived() {
+        LongStream.rangeClosed(1, 20).forEach(i -> filter.add(BASE + i, log));
+        filter.received(BASE + 16);
+
+        LongStream.rangeClosed(1, 16).forEach(i -> filter.record(BASE + i, log));
+
+        assertThat(log.lastNumber()).isEqualTo(1);
+        assertThat(lastRecord(log).getTaken()).isEqualTo(BASE + 16);
+    }
+
+    @Test
+    void aMessageThatFillsAGapOfTheRecordGetsANewRecord() {
+        filter.add(BASE + 2, log);
+        filter.record(BASE + 2, log);
+        assertThat(lastRecord(log).getMissing()).isNotEmpty();
+
+        filter.add(BASE + 1, log);
+        filter.received(sequence(9));
+        filter.record(BASE + 1, log);
+
+        assertThat(lastRecord(log).getTaken()).isEqualTo(BASE + 2);
+        assertThat(lastRecord(log).getMissing()).isEmpty();
+    }
 }
