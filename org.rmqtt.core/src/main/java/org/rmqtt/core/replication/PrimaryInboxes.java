@@ -22,4 +22,7 @@ public interface PrimaryInboxes {
 
     /** Whether a replica of an inbox may still lack entries; the placement is told when that changes. */
     boolean isBackfilling(String clientId);
+
+    /** Whether the content of an inbox is still to come from a replica; the placement is told when that changes. */
+    boolean isRecovering(String clientId);
 }

@@ -92,8 +92,8 @@ public final class ReplicaPlacement implements StateObserver {
         }
     }
 
-    /** No replica of an inbox lacks an entry any more, so its donors can be released; any thread. */
-    public void backfilled(String clientId) {
+    /** An inbox has been recovered or backfilled, so it can get other replicas or release its donors; any thread. */
+    public void recheck(String clientId) {
         touched.add(clientId);
         wake.run();
     }
@@ -147,6 +147,10 @@ public final class ReplicaPlacement implements StateObserver {
         }
         long there = place.copies().stream().filter(nodes::containsKey).count();
         note(clientId, there > 1 ? null : there == 1 ? Lack.SECOND_COPY : Lack.ANY_COPY);
+        if (led.isRecovering(clientId)) {
+            changes.drop(clientId);
+            return;
+        }
         Set<Long> wanted = wanted(clientId, place);
         boolean isTooFew = wanted.size() < policy.minReplicas() && !wanted.containsAll(place.copies());
         boolean isSettled = wanted.equals(Set.copyOf(place.copies()))

@@ -30,6 +30,7 @@ class ReplicaPlacementTest {
     private ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
     private boolean fillsAtOnce = true;
     private boolean isLogThere = true;
+    private boolean isRecovering;
     private long index;
 
     private final class Inboxes implements PrimaryInboxes {
@@ -37,6 +38,11 @@ class ReplicaPlacementTest {
         public void fill(String clientId, long configuration, Set<Long> nodes, LongConsumer done) {
             ReplicaPlacementTest.this.fill(
                     clientId, configuration, nodes, isFilled -> done.accept(isFilled ? 0 : FAILED));
+        }
+
+        @Override
+        public boolean isRecovering(String clientId) {
+            return isRecovering;
         }
 
         @Override
@@ -238,5 +244,22 @@ class ReplicaPlacementTest {
         apply(new Command.GiveUp(List.of(1L, 2L), 0));
         keeper.look(node(3), List.of(), policy);
         assertThat(keeper.waiting()).isZero();
+    }
+
+    @Test
+    void aRecoveringInboxIsNotPolled() {
+        connect("c");
+        up(2);
+        isRecovering = true;
+        look(2L);
+        assertThat(filled).isEmpty();
+        assertThat(keeper.hasMore()).isFalse();
+        assertThat(keeper.single()).isEqualTo(1);
+
+        isRecovering = false;
+        keeper.recheck("c");
+        look(2L);
+
+        assertThat(copies("c")).containsExactly(1L, 2L);
     }
 }

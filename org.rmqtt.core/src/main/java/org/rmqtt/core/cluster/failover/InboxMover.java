@@ -65,6 +65,9 @@ public final class InboxMover implements StateObserver, Inboxes {
     /** What could not be done is tried again after so long. */
     private static final long AGAIN_MILLIS = 20;
 
+    /** The placement runs at most this often, so that the inboxes of a failover share its wake-ups and commands. */
+    private static final long LOOK_INTERVAL_MILLIS = 10;
+
     /** The messages of one recovered inbox may take one part in so many of the free memory. */
     private static final int MEMORY_PARTS = 64;
 
@@ -97,6 +100,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     /** Whether this node follows the shared state of a cluster. */
     private volatile boolean isMember;
 
+    private volatile long lastLookNanos;
     private volatile boolean rests;
     private volatile ReplicaPolicy policy = ReplicaPolicy.DEFAULT;
 
@@ -148,6 +152,7 @@ public final class InboxMover implements StateObserver, Inboxes {
         }
         this.keeper = new ReplicaPlacement(clients, allClients, new LocalPrimaries(registry), log, this::lookSoon);
         this.thread = thread;
+        this.lastLookNanos = nodeDelivery.journal().env().nanoTime();
         hub.whenSilenceChanges(() -> {
             onLoops(LoopReplicator::unblock);
             lookSoon();
@@ -198,7 +203,8 @@ public final class InboxMover implements StateObserver, Inboxes {
     // ---- who keeps copies
 
     private void lookSoon() {
-        lookIn(0);
+        long elapsed = TimeUnit.NANOSECONDS.toMillis(journal().env().nanoTime() - lastLookNanos);
+        lookIn(Math.max(0, LOOK_INTERVAL_MILLIS - elapsed));
     }
 
     private void lookIn(long millis) {
@@ -208,6 +214,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     }
 
     private void lookAsAsked() {
+        lastLookNanos = journal().env().nanoTime();
         looksSoon.set(false);
         look();
         if (!rests && keeper.hasMore()) {
@@ -259,7 +266,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     }
 
     void backfilled(String clientId) {
-        keeper.backfilled(clientId);
+        keeper.recheck(clientId);
     }
 
     // ---- sessions that begin here
@@ -394,6 +401,7 @@ public final class InboxMover implements StateObserver, Inboxes {
     void loaded(InboxRecovery done) {
         loading.remove(done.inbox(), done);
         line.next(done);
+        keeper.recheck(done.session().clientId());
     }
 
     /** Whether something is still wanted: not if the session waits for more by now, or there is no cluster any more. */

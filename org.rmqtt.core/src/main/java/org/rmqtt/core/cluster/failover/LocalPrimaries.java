@@ -32,4 +32,10 @@ record LocalPrimaries(SessionRegistry registry) implements PrimaryInboxes {
         ReplicaSet inbox = session == null ? null : session.replicas();
         return inbox != null && inbox.isBackfilling();
     }
+
+    @Override
+    public boolean isRecovering(String clientId) {
+        Session session = registry.get(clientId);
+        return session != null && session.residence().isRecovering();
+    }
 }
