@@ -10,22 +10,21 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Directories;
 import org.rmqtt.launcher.file.OwnerOnly;
 import org.rmqtt.launcher.lock.FolderLock;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A folder of the file system, used by one process at a time and readable by its owner only. */
 public final class DiskFolder implements Folder {
+    private static final Logger LOG = LoggerFactory.getLogger(DiskFolder.class);
     private static final String LOCK = "lock";
     private static final String REPLACED = ".replaced";
 
     private final Path path;
     private final FolderLock lock;
-
-    /** Files that a rename has replaced on Windows; the next sync deletes them. */
-    private final Set<Path> leftovers = ConcurrentHashMap.newKeySet();
 
     private volatile FileStore store;
 
@@ -138,8 +137,12 @@ public final class DiskFolder implements Folder {
             move(replaced, target);
             throw e;
         }
-        // the rename has taken effect, so it must not fail any more
-        leftovers.add(replaced);
+        try {
+            Files.delete(replaced);
+        } catch (IOException e) {
+            // the rename has taken effect, so it must not fail any more
+            LOG.warn("Cannot delete {}; it will be deleted with {} or at the next start: {}", replaced, to, reason(e));
+        }
     }
 
     private static void move(Path from, Path to) throws IOException {
@@ -149,15 +152,14 @@ public final class DiskFolder implements Folder {
     @Override
     public void delete(String name) throws IOException {
         check();
+        // first, or the next start would take it for an interrupted rename
+        Files.deleteIfExists(path.resolve(name + REPLACED));
         Files.deleteIfExists(path.resolve(name));
     }
 
     @Override
     public void force() throws IOException {
-        for (Path replaced : List.copyOf(leftovers)) {
-            Files.deleteIfExists(replaced);
-            leftovers.remove(replaced);
-        }
+
         force(path);
         check();
     }

@@ -102,4 +102,17 @@ class WindowsRulesTest extends JournalContract {
         }
         assertIntact("journal");
     }
+
+    @Test
+    void aReplacedFileThatCouldNotBeDeletedDoesNotOutliveItsSuccessor() throws IOException {
+        try (DiskFolder folder = open("journal")) {
+            folder.create("segment").close();
+            folder.create("segment.replaced").close();
+            folder.delete("segment");
+        }
+
+        try (DiskFolder folder = open("journal")) {
+            assertThat(folder.names()).noneMatch(name -> name.startsWith("segment"));
+        }
+    }
 }
