@@ -34,7 +34,10 @@ final class SessionCheck {
             }
             if (visit.isSessionPresent()
                     && (client.isClean()
-                            || (i > 0 && previous == i - 1 && isLate(client, visits.get(previous), visit)))) {
+                            || (i > 0
+                                    && previous == i - 1
+                                    && isLate(client, visits.get(previous), visit)
+                                    && !isOvertaken(client, previous, visit.connAckMillis())))) {
                 return Optional.of("expired session: " + client.id() + " got Session Present 1 on connection " + i);
             }
             previous = i;
@@ -85,5 +88,15 @@ final class SessionCheck {
                 && timeline.isSteady(before.brokerEndMillis(), next.startMillis())
                 && !timeline.has(
                         Event.LOST_PROPOSAL, before.node(), before.brokerEndMillis(), due + EXPIRY_TOLERANCE_MILLIS);
+    }
+
+    /** Whether a broker has handled an earlier CONNECT of the client after the one at an index, and may have taken that for a reconnect. */
+    static boolean isOvertaken(SimClient client, int index, long untilMillis) {
+        long read = client.visits().get(index).connectReadMillis();
+        return client.visits().stream()
+                .limit(index)
+                .anyMatch(earlier -> earlier.handledMillis() >= read
+                        && earlier.handledMillis() <= untilMillis
+                        && !earlier.isAccepted());
     }
 }

@@ -58,17 +58,9 @@ final class WillCheck {
         long next = owner.visits().get(index + 1).startMillis();
         long due = visit.brokerEndMillis() + owner.willDelayMillis() + DELAY_TOLERANCE_MILLIS;
         return owner.willDelayMillis() == 0
-                || (next > due && timeline.isSteady(visit.brokerEndMillis(), next) && !isOvertaken(owner, index, due));
-    }
-
-    /** A broker that accepts an earlier CONNECT of the client late takes that for a reconnect. */
-    private static boolean isOvertaken(SimClient owner, int index, long dueMillis) {
-        long read = owner.visits().get(index).connectReadMillis();
-        return owner.visits().stream()
-                .limit(index)
-                .anyMatch(earlier -> earlier.handledMillis() >= read
-                        && earlier.handledMillis() <= dueMillis
-                        && !earlier.isAccepted());
+                || (next > due
+                        && timeline.isSteady(visit.brokerEndMillis(), next)
+                        && !SessionCheck.isOvertaken(owner, index, due));
     }
 
     /**
