@@ -14,7 +14,7 @@ import org.rmqtt.core.env.Environment;
  */
 final class FrameLinger {
     /** A frame lingers until this time after the previous one. */
-    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+    static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     /** A frame with this many items does not linger. */
     static final int MAX_ITEMS = 16;

@@ -53,9 +53,9 @@ class FrameLingerTest {
         linger.onSent();
         assertThat(lingers("a", 1)).isTrue();
         assertThat(lingers("b", 2)).isTrue();
-        loop.reach(1);
+        loop.reach(4);
         assertThat(flushes).isZero();
-        loop.reach(2);
+        loop.reach(5);
         assertThat(flushes).isEqualTo(1);
         assertThat(linger.isLingering()).isFalse();
     }

@@ -134,6 +134,6 @@ class WorkCountTest extends ClusterScenario {
         assertThat(publishers).allMatch(publisher -> publisher.acknowledged().size() == 11);
         assertThat(work.frames())
                 .as("frames and acknowledgements at 2,000 messages/s")
-                .isBetween(1L, 600L);
+                .isBetween(1L, 250L);
     }
 }
