@@ -1,7 +1,9 @@
 package org.rmqtt.core.journal;
 
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
@@ -13,6 +15,9 @@ import org.rmqtt.api.journal.JournalRecord;
 public final class PayloadStore {
     private final Journal journal;
     private final Map<MessageHeader, Payload> index = new ConcurrentHashMap<>();
+
+    /** Payloads of an earlier attachment, each with one extra reference until {@link #finishRecount}. */
+    private final Queue<Payload> recounted = new ConcurrentLinkedQueue<>();
 
     /** The losses of the journal when the index was last emptied. */
     private volatile long losses;
@@ -51,10 +56,24 @@ public final class PayloadStore {
     /** Adds a reference to a payload that was recovered, or that survives from an earlier attachment of this journal. */
     public void retain(Payload payload) {
         index.compute(payload.header, (key, known) -> {
-            payload.references = payload.store == this ? payload.references + 1 : 1;
-            payload.store = this;
+            if (payload.store != this) {
+                payload.store = this;
+                payload.references = 1;
+                recounted.add(payload);
+            }
+            payload.references++;
             return known == null ? payload : known;
         });
+    }
+
+    /**
+     * All inboxes and replicas have retained their payloads of an earlier attachment. Until now none was dropped, because one of them may
+     * release a payload before another has retained it.
+     */
+    public void finishRecount() {
+        for (Payload next = recounted.poll(); next != null; next = recounted.poll()) {
+            release(next);
+        }
     }
 
     /** Removes a reference, and drops the record with the last one. */

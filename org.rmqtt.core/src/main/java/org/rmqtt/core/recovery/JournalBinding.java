@@ -174,6 +174,7 @@ public final class JournalBinding {
             journal.setRecovered(recovered);
             parts.forEach(part -> part.stay(journal, staying));
             journal.setRecovered(null);
+            journal.payloads().finishRecount();
             long[] some = staying.build().sorted().toArray();
             if (some.length == 0) {
                 journal.clear();
