@@ -1,5 +1,6 @@
 package org.rmqtt.core.env;
 
+import java.lang.ref.WeakReference;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
@@ -170,6 +171,11 @@ public final class ClusterClock implements Environment {
     @Override
     public int batchLimit(int standard) {
         return base.batchLimit(standard);
+    }
+
+    @Override
+    public <T> WeakReference<T> weakReference(T value) {
+        return base.weakReference(value);
     }
 
     @Override

@@ -1,5 +1,6 @@
 package org.rmqtt.core.env;
 
+import java.lang.ref.WeakReference;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -41,6 +42,11 @@ public interface Environment {
      */
     default int batchLimit(int standard) {
         return standard;
+    }
+
+    /** A weak reference for a cache. In the simulator the seed decides when it is cleared, so that a run can be replayed. */
+    default <T> WeakReference<T> weakReference(T value) {
+        return new WeakReference<>(value);
     }
 
     /** A new executor. With one thread it runs tasks in order. After its shutdown it discards them. */

@@ -8,6 +8,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.env.Environment;
 
 /**
  * A plug-in's journal for the time between one bind and the next unbind. The core recognises stale record numbers by the identity of
@@ -31,15 +32,15 @@ public final class JournalAttachment implements Journal {
     private long toleratedLosses = Long.MAX_VALUE;
 
     /** A new identity for the journal. */
-    public JournalAttachment(Journal journal) {
-        this(journal, false);
+    public JournalAttachment(Environment env, Journal journal) {
+        this(env, journal, false);
     }
 
     /** The same for a journal that may be {@linkplain #isOfferedAgain offered again}. */
-    public JournalAttachment(Journal journal, boolean isOfferedAgain) {
+    public JournalAttachment(Environment env, Journal journal, boolean isOfferedAgain) {
         this.journal = journal;
         this.isOfferedAgain = isOfferedAgain;
-        this.payloads = new PayloadStore(journal);
+        this.payloads = new PayloadStore(env, journal);
     }
 
     /** Whether the previous attachment had the same journal. Its server has then lost data, perhaps that of other nodes too. */

@@ -8,7 +8,7 @@ public final class Payload {
     final MessageHeader header;
     private final long number;
 
-    // guarded by the store's lock for this header
+    // written under the store's lock for this header
     PayloadStore store;
     int references;
 
@@ -38,6 +38,6 @@ public final class Payload {
 
     /** Lets other sessions share this instance of the message. */
     public void cache(Message message) {
-        decoded = new WeakReference<>(message);
+        decoded = store.env.weakReference(message);
     }
 }

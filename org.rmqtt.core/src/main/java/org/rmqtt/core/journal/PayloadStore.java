@@ -7,12 +7,14 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.env.Environment;
 
 /**
  * Stores a message once for the whole node, however many inboxes and replicas hold it. A payload is appended before its first
  * entry and dropped after its last one. The index has one item for each payload in the journal. Thread-safe.
  */
 public final class PayloadStore {
+    final Environment env;
     private final Journal journal;
     private final Map<MessageHeader, Payload> index = new ConcurrentHashMap<>();
 
@@ -22,7 +24,8 @@ public final class PayloadStore {
     /** The losses of the journal when the index was last emptied. */
     private volatile long losses;
 
-    PayloadStore(Journal journal) {
+    PayloadStore(Environment env, Journal journal) {
+        this.env = env;
         this.losses = journal.losses();
         this.journal = journal;
     }

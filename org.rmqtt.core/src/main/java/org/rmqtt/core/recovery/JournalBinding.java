@@ -60,7 +60,7 @@ public final class JournalBinding {
     public synchronized void use(Journal offered) throws IOException {
         isRecovering = true;
         try {
-            JournalAttachment journal = new JournalAttachment(offered, left != null && left.get() == offered);
+            JournalAttachment journal = new JournalAttachment(env, offered, left != null && left.get() == offered);
             parts.forEach(part -> part.beginScan(journal));
             long[] outdated = left != null ? scanUnlessOwn(journal) : scan(journal);
             long recovered = outdated == null ? journal.records() : 0;
@@ -97,7 +97,7 @@ public final class JournalBinding {
                     if (RecordWeights.add(record, size)) {
                         take(journal, number, record);
                     } else if (size.beginsToDiscard()) {
-                        parts.forEach(part -> part.beginScan(new JournalAttachment(journal)));
+                        parts.forEach(part -> part.beginScan(new JournalAttachment(env, journal)));
                     }
                 })) {
             journal.recover((number, bytes) -> {

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.journal.SessionNumbers;
@@ -58,7 +59,8 @@ class InboxEntryTest {
         process.sync();
         MemoryJournal other = new MemoryJournal();
 
-        process.node.use(new JournalAttachment(other), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
+        process.node.use(
+                new JournalAttachment(new SeededEnvironment(1), other), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
         inbox.log().records().attach();
         other.write();
 

@@ -10,6 +10,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.PayloadStore;
 import org.rmqtt.core.recovery.MemoryJournal;
@@ -18,7 +19,8 @@ import org.rmqtt.wire.KeptProto;
 class RecordTableTest {
     private final RecordTable table = new RecordTable();
     private final TreeMap<Long, RecordRef> expected = new TreeMap<>();
-    private final PayloadStore payloads = new JournalAttachment(new MemoryJournal()).payloads();
+    private final PayloadStore payloads =
+            new JournalAttachment(new SeededEnvironment(1), new MemoryJournal()).payloads();
     private final Random random = new Random(3);
     private long location;
 

@@ -58,7 +58,7 @@ public final class TestInboxes {
         node = delivery.journal();
         shared = new LoopInboxes(delivery.on(loop), counters.page(0));
 
-        JournalAttachment journal = new JournalAttachment(disk);
+        JournalAttachment journal = new JournalAttachment(new SeededEnvironment(1), disk);
         InboxScan scan = new InboxScan(node, journal, new MemoryQuota(Long.MAX_VALUE));
         disk.kept().forEach((location, bytes) -> scan.take(location, MemoryJournal.parse(bytes)));
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);

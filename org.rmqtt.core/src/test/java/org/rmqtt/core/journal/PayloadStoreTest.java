@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.recovery.MemoryJournal;
 
 class PayloadStoreTest {
@@ -13,7 +14,7 @@ class PayloadStoreTest {
     @Test
     void aPayloadThatMayBeDamagedIsNotSharedAgain() {
         MemoryJournal journal = new MemoryJournal();
-        PayloadStore store = new PayloadStore(journal);
+        PayloadStore store = new PayloadStore(new SeededEnvironment(1), journal);
         Payload old = store.acquire(HEADER, () -> RECORD);
 
         journal.reportLoss();
@@ -29,12 +30,12 @@ class PayloadStoreTest {
     @Test
     void aPayloadIsNotDroppedWhileItsReferencesAreRecounted() {
         MemoryJournal disk = new MemoryJournal();
-        PayloadStore before = new PayloadStore(disk);
+        PayloadStore before = new PayloadStore(new SeededEnvironment(1), disk);
         Payload shared = before.acquire(new MessageHeader(1, 1, 1, false, 0), () -> () -> new byte[0]);
         Payload unused = before.acquire(new MessageHeader(2, 1, 1, false, 0), () -> () -> new byte[0]);
         disk.write();
 
-        PayloadStore after = new PayloadStore(disk);
+        PayloadStore after = new PayloadStore(new SeededEnvironment(1), disk);
         after.retain(shared);
         after.retain(unused);
         after.release(shared);

@@ -115,7 +115,8 @@ class ReplicaStoreTest {
     void theEntriesThatAnEarlierPrimaryHasDroppedAreKnownAfterARestart() {
         MemoryJournal disk = new MemoryJournal();
         NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
-        journal.use(new JournalAttachment(disk), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
+        journal.use(
+                new JournalAttachment(new SeededEnvironment(1), disk), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
         RecordSet old = RecordSet.empty(journal, Owner.ofInbox(INBOX));
         old.add(entry(2));
         RecordSet next = new RecordSet(journal);
@@ -127,7 +128,9 @@ class ReplicaStoreTest {
 
         MemoryJournal restarted = disk.crash();
         InboxScan scan = new InboxScan(
-                new NodeJournal(new SeededEnvironment(2)), new JournalAttachment(restarted), new MemoryQuota(0));
+                new NodeJournal(new SeededEnvironment(2)),
+                new JournalAttachment(new SeededEnvironment(1), restarted),
+                new MemoryQuota(0));
         restarted.recover((number, record) -> scan.take(number, MemoryJournal.parse(record)));
 
         RecordSet recovered = scan.finish().iterator().next().records();

@@ -1,5 +1,6 @@
 package org.rmqtt.simulator.kernel;
 
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -23,6 +24,7 @@ public final class SimProcess implements Environment, SessionLoops {
     final Scheduler scheduler;
     private final String name;
     private final Dice dice;
+    private final Dice collector;
     private final long nanoOrigin;
     private final List<SimExecutor> threads = new ArrayList<>();
     private final List<SimLoop> loops = new ArrayList<>();
@@ -47,6 +49,7 @@ public final class SimProcess implements Environment, SessionLoops {
         this.name = name;
         this.dice = scheduler.dice().split();
         this.nanoOrigin = dice.next() >> 2;
+        this.collector = new Dice(nanoOrigin);
         for (int i = 0; i < loopCount; i++) {
             loops.add(new SimLoop(this, i));
             threads.add(loops.get(i).thread());
@@ -173,6 +176,11 @@ public final class SimProcess implements Environment, SessionLoops {
     @Override
     public int batchLimit(int standard) {
         return batchLimits.applyAsInt(standard);
+    }
+
+    @Override
+    public <T> WeakReference<T> weakReference(T value) {
+        return new SimWeakReference<>(value, collector);
     }
 
     @Override
