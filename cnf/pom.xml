@@ -67,8 +67,8 @@
     <osgi.event.version>1.4.1</osgi.event.version>
     <felix.webconsole.version>5.0.18</felix.webconsole.version>
     <felix.webconsole.ds.version>2.3.0</felix.webconsole.ds.version>
-    <owasp.encoder.version>1.5.0</owasp.encoder.version>
-    <commons-io.version>2.19.0</commons-io.version>
+    <owasp.encoder.version>1.6.0</owasp.encoder.version>
+    <commons-io.version>2.22.0</commons-io.version>
     <commons-fileupload.version>1.6.0</commons-fileupload.version>
     <osgi.annotation.version>8.1.0</osgi.annotation.version>
     <osgi.framework.version>1.10.0</osgi.framework.version>
@@ -82,32 +82,32 @@
 
     <!-- libraries -->
     <slf4j.version>2.0.20</slf4j.version>
-    <logback.version>1.5.38</logback.version>
-    <netty.version>4.2.18.Final</netty.version>
-    <netty.tcnative.version>2.0.84.Final</netty.tcnative.version>
+    <logback.version>1.6.10</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <netty.tcnative.version>2.0.86.Final</netty.tcnative.version>
     <night-config.version>3.8.3</night-config.version>
     <picocli.version>4.7.7</picocli.version>
-    <protobuf.version>4.36.2</protobuf.version>
-    <grpc.version>1.85.1</grpc.version>
+    <protobuf.version>4.37.1</protobuf.version>
+    <grpc.version>1.86.0</grpc.version>
     <!-- the newest generator whose executable is published -->
     <grpc.generator.version>1.83.1</grpc.generator.version>
-    <guava.version>33.6.0-android</guava.version>
+    <guava.version>33.8.0-jre</guava.version>
     <guava.failureaccess.version>1.0.3</guava.failureaccess.version>
-    <gson.version>2.14.0</gson.version>
+    <gson.version>2.15.0</gson.version>
     <ratis.version>3.3.0</ratis.version>
     <ratis.thirdparty.version>1.1.0</ratis.thirdparty.version>
-    <zstd.version>1.5.7-28</zstd.version>
-    <lz4.version>1.13.0</lz4.version>
-    <snappy.version>1.1.10.12</snappy.version>
-    <roaringbitmap.version>1.6.30</roaringbitmap.version>
+    <zstd.version>1.5.7-29</zstd.version>
+    <lz4.version>1.16.0</lz4.version>
+    <snappy.version>1.1.10.13</snappy.version>
+    <roaringbitmap.version>1.7.2</roaringbitmap.version>
     <jedis.version>8.0.2</jedis.version>
     <cel.version>0.15.0</cel.version>
-    <jackson-core.version>2.23.0</jackson-core.version>
-    <re2j.version>1.8</re2j.version>
-    <jackson.version>2.21.7</jackson.version>
+    <jackson-core.version>2.23.1</jackson-core.version>
+    <re2j.version>1.9</re2j.version>
+    <jackson.version>2.23.1</jackson.version>
     <jose4j.version>0.9.7</jose4j.version>
     <kafka.version>4.4.0</kafka.version>
-    <jnats.version>2.26.2</jnats.version>
+    <jnats.version>2.26.4</jnats.version>
     <tahu.version>1.0.7</tahu.version>
     <jspecify.version>1.0.0</jspecify.version>
     <jetbrains-annotations.version>26.0.2</jetbrains-annotations.version>
@@ -117,14 +117,14 @@
     <hikaricp.version>7.1.0</hikaricp.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.11</mariadb.version>
-    <unboundid.version>7.0.6</unboundid.version>
-    <opentelemetry.version>1.67.0</opentelemetry.version>
+    <unboundid.version>7.0.7</unboundid.version>
+    <opentelemetry.version>1.69.1</opentelemetry.version>
     <uplot.version>1.6.30</uplot.version>
     <paho-js.version>1.1.0</paho-js.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
-    <micrometer.version>1.15.12</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
     <!-- that of Micrometer -->
-    <prometheus.version>1.3.10</prometheus.version>
+    <prometheus.version>1.10.0</prometheus.version>
 
     <!-- tests -->
     <junit.version>5.11.4</junit.version>

@@ -41,12 +41,12 @@ final class FrameworkProperties {
     private static String extraPackages() {
         return "org.slf4j;version=1.7.36,org.slf4j;version=2.0.20,org.slf4j.event;version=2.0.20,org.slf4j.helpers;version=1.7.36,"
                 + "org.slf4j.helpers;version=2.0.20,org.slf4j.spi;version=2.0.20,"
-                + "ch.qos.logback.classic;version=1.5.38,ch.qos.logback.classic.spi;version=1.5.38,"
-                + "ch.qos.logback.classic.encoder;version=1.5.38,ch.qos.logback.core;version=1.5.38,"
-                + "ch.qos.logback.core.rolling;version=1.5.38,ch.qos.logback.core.recovery;version=1.5.38,"
-                + "ch.qos.logback.core.encoder;version=1.5.38,"
-                + "ch.qos.logback.core.filter;version=1.5.38,"
-                + "ch.qos.logback.core.spi;version=1.5.38,ch.qos.logback.core.util;version=1.5.38,"
+                + "ch.qos.logback.classic;version=1.6.10,ch.qos.logback.classic.spi;version=1.6.10,"
+                + "ch.qos.logback.classic.encoder;version=1.6.10,ch.qos.logback.core;version=1.6.10,"
+                + "ch.qos.logback.core.rolling;version=1.6.10,ch.qos.logback.core.recovery;version=1.6.10,"
+                + "ch.qos.logback.core.encoder;version=1.6.10,"
+                + "ch.qos.logback.core.filter;version=1.6.10,"
+                + "ch.qos.logback.core.spi;version=1.6.10,ch.qos.logback.core.util;version=1.6.10,"
                 + "com.electronwill.nightconfig.core;version=3.8.3,"
                 + "com.electronwill.nightconfig.core.io;version=3.8.3,"
                 + "com.electronwill.nightconfig.toml;version=3.8.3";
