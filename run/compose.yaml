@@ -27,9 +27,9 @@ x-node: &node
     RMQTT_LISTENER_TCP_EXTERNAL_PROXY_PROTOCOL: "true"
 
 services:
-  node1: {<<: *node, volumes: ["node1:/var/lib/rmqtt"]}
-  node2: {<<: *node, volumes: ["node2:/var/lib/rmqtt"]}
-  node3: {<<: *node, volumes: ["node3:/var/lib/rmqtt"]}
+  node1: {<<: *node, hostname: node1, volumes: ["node1:/var/lib/rmqtt"]}
+  node2: {<<: *node, hostname: node2, volumes: ["node2:/var/lib/rmqtt"]}
+  node3: {<<: *node, hostname: node3, volumes: ["node3:/var/lib/rmqtt"]}
   haproxy:
     image: haproxy:lts
     restart: unless-stopped

@@ -19,9 +19,14 @@ data:
   rmqtt.toml: |
     listener.tcp.external.addr = "0.0.0.0:1883"
     listener.tcp.external.allow_anonymous = true
+    listener.tcp.external.max_inflight = 64
+    listener.tcp.external.max_mqueue_len = 100_000
+    listener.tcp.external.message_expiry_interval = "0"
     http.laddr = "0.0.0.0:6060"
     plugins.dir = "plugins/"
     plugins.default_startups = ["rmqtt-cluster-raft", "rmqtt-http-api"]
+  rmqtt-http-api.toml: |
+    message_expiry_interval = "0"
   rmqtt-cluster-raft.toml: |
     laddr = "0.0.0.0:6003"
     on_stop = "drain"
@@ -110,13 +115,14 @@ spec:
           command: ["/bin/sh", "-c"]
           args:
             - |
-              mkdir -p /var/lib/rmqtt/config/plugins
-              cp /etc/rmqtt-config/rmqtt.toml /var/lib/rmqtt/config/rmqtt.toml
-              cp /etc/rmqtt-config/rmqtt-cluster-raft.toml /var/lib/rmqtt/config/plugins/
-              printf 'http_bearer_token = "%s"\n' "$API_TOKEN" > /var/lib/rmqtt/config/plugins/rmqtt-http-api.toml
+              mkdir -p /var/lib/rmqtt/config/plugins /var/lib/rmqtt/plugins
+              # Read-only, so that changes of listeners persist in the data directory.
+              install -m 444 /etc/rmqtt-config/rmqtt.toml /var/lib/rmqtt/config/rmqtt.toml
+              cp /etc/rmqtt-config/rmqtt-*.toml /var/lib/rmqtt/config/plugins/
+              printf 'http_bearer_token = "%s"\n' "$API_TOKEN" >> /var/lib/rmqtt/config/plugins/rmqtt-http-api.toml
               printf 'secret = "%s"\n' "$NODE_SECRET" >> /var/lib/rmqtt/config/plugins/rmqtt-cluster-raft.toml
               exec /opt/rmqtt/bin/rmqttd -f /var/lib/rmqtt/config/rmqtt.toml \
-                --id $((${HOSTNAME##*-} + 1)) --data-dir /var/lib/rmqtt/data
+                --id $((${HOSTNAME##*-} + 1)) --data-dir /var/lib/rmqtt/data --plugins-dir /var/lib/rmqtt/plugins
           env:
             - name: RMQTT_JAVA_OPTS
               value: -XX:MaxRAMPercentage=70
@@ -144,7 +150,7 @@ spec:
             timeoutSeconds: 6
             failureThreshold: 6
           resources:
-            requests: {cpu: 500m, memory: 1Gi}
+            requests: {cpu: 500m, memory: 2Gi}
             limits: {memory: 2Gi}
           volumeMounts:
             - {name: config, mountPath: /etc/rmqtt-config}

@@ -54,8 +54,15 @@ serviceMonitor:
   tlsConfig: {}
   labels: {}
 
+# The JVM sizes its heap by the memory limit. Request the same amount, or a busy pod may be evicted.
 resources:
-  requests: {cpu: 500m, memory: 1Gi}
+  requests: {cpu: 500m, memory: 2Gi}
   limits: {memory: 2Gi}
 nodeSelector: {}
 tolerations: []
+affinity: {}
+podAnnotations: {}
+
+# For further files, such as the CA of a bridge.
+extraVolumes: []
+extraVolumeMounts: []

@@ -3,6 +3,10 @@
 {{- $_ := set $plugins "rmqtt-auth-file" "" }}
 {{- end }}
 {{- $plugins = mergeOverwrite $plugins .Values.plugins }}
+{{- $api := get $plugins "rmqtt-http-api" }}
+{{- if not (regexMatch "(?m)^\\s*message_expiry_interval\\s*=" $api) }}
+{{- $_ := set $plugins "rmqtt-http-api" (print `message_expiry_interval = "0"` "\n" $api) }}
+{{- end }}
 {{- $listeners := dict "tcp" 1883 "ws" 8080 }}
 {{- if .Values.tls.secretName }}
 {{- $_ := set $listeners "tls" 8883 }}

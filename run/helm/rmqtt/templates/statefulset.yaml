@@ -18,6 +18,9 @@ spec:
       labels: {{- include "rmqtt.selector" . | nindent 8 }}
       annotations:
         checksum/config: {{ include (print .Template.BasePath "/configmap.yaml") . | sha256sum }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
     spec:
       terminationGracePeriodSeconds: 40
       automountServiceAccountToken: false
@@ -25,6 +28,7 @@ spec:
       imagePullSecrets: {{ toJson .Values.imagePullSecrets }}
       nodeSelector: {{ toJson .Values.nodeSelector }}
       tolerations: {{ toJson .Values.tolerations }}
+      affinity: {{ toJson (.Values.affinity | default dict) }}
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: kubernetes.io/hostname
@@ -49,15 +53,20 @@ spec:
           args:
             - |
               # The broker writes changes back to its files, so it gets copies.
-              mkdir -p /var/lib/rmqtt/config/plugins
+              mkdir -p /var/lib/rmqtt/config/plugins /var/lib/rmqtt/plugins
               cd /var/lib/rmqtt/config
               cp /etc/rmqtt-config/*.toml plugins
-              mv plugins/rmqtt.toml .
+              mv -f plugins/rmqtt.toml .
+              # Changes of listeners then persist in the data directory, instead of in a file that each start replaces.
+              chmod a-w rmqtt.toml
               (umask 077; touch passwd)
+              # Deployed plug-in jars persist on the volume, beside links to those of the image.
+              find /var/lib/rmqtt/plugins -type l -delete
+              find /opt/rmqtt/plugins/ -maxdepth 1 -name '*.jar' -exec cp --symbolic-link --no-clobber {} /var/lib/rmqtt/plugins ';'
               id=${POD_NAME##*-}
               # Only the first three pods may found a cluster, so no DNS answer can cause a second one.
               [ "$id" -le 3 ] || export RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_DISCOVERY_EXPECT=0
-              exec /bin/sh /opt/rmqtt/deploy/entrypoint -f rmqtt.toml --id "$id"
+              exec /bin/sh /opt/rmqtt/deploy/entrypoint -f rmqtt.toml --id "$id" --plugins-dir /var/lib/rmqtt/plugins
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
@@ -93,12 +102,18 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/rmqtt}
             - {name: config, mountPath: /etc/rmqtt-config}
+            {{- with .Values.extraVolumeMounts }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
             {{- if .Values.tls.secretName }}
             - {name: tls, mountPath: /etc/rmqtt-tls}
             {{- end }}
       volumes:
         - name: config
           configMap: {name: {{ include "rmqtt.name" . }}}
+        {{- with .Values.extraVolumes }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
         {{- with .Values.tls.secretName }}
         - name: tls
           secret: {secretName: {{ quote . }}}

@@ -101,9 +101,15 @@ class HelmIT {
             Certificates.AUTHORITY.files(directory);
             startControlPlane(containers);
             kubectl("create secret tls broker --cert node.pem --key node.key");
-            assertThat(run("helm install rmqtt CHART --set serviceMonitor.enabled=true,tls.secretName=broker"))
+            assertThat(
+                            run(
+                                    "helm install rmqtt CHART --set serviceMonitor.enabled=true,tls.secretName=broker"
+                                            + ",podAnnotations.team=plant,extraVolumes[0].name=ca,extraVolumes[0].configMap.name=ca"
+                                            + ",extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/etc/ca"
+                                            + ",affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack"))
                     .contains("STATUS: deployed")
                     .doesNotContain("Warning");
+            assertThat(get("statefulset/rmqtt", ".spec.template").toString()).contains("plant", "/etc/ca", "rack");
             String token = secret("rmqtt", "api-token");
             assertThat(kubectl("get poddisruptionbudgets,servicemonitors -o name")
                             .lines())
@@ -128,6 +134,9 @@ class HelmIT {
                     .isEqualTo(200);
             containers.mosquitto(2, "sub -u pump -P secret -c -i offline -q 2 -t t -E");
 
+            Files.copy(
+                    BrokerProcess.jar().resolveSibling("sdk/example-plugin.jar"),
+                    Path.of(containers.map("rmqtt-2", "/var/lib/rmqtt/plugins/example.jar")));
             run("helm upgrade rmqtt CHART --reuse-values --set plugins.rmqtt-sys-topic=publish_qos=0");
             for (int ordinal = 3; ordinal >= 1; ordinal--) {
                 containers.mosquitto(
@@ -149,6 +158,13 @@ class HelmIT {
                             .get("/plugins/2/rmqtt-sys-topic")
                             .text())
                     .contains("\"ACTIVE\"");
+            containers.api(12, token).await("/plugins/2/rmqtt-plugin-template", answer -> answer.text()
+                    .contains("ACTIVE"));
+            assertThat(containers
+                            .api(12, token)
+                            .get("/plugins/2/rmqtt-http-api/config")
+                            .text())
+                    .contains("\"message_expiry_interval\":\"0\"");
             String metrics = get("servicemonitor/rmqtt", ".spec.endpoints[0].relabelings[0]")
                     .get("replacement")
                     .getAsString();
