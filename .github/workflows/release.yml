@@ -29,8 +29,11 @@ jobs:
       - uses: actions/upload-artifact@v4
         with: {name: "${{ matrix.arch }}", path: run/target/release}
 
+  advisories:
+    uses: ./.github/workflows/advisories.yml
+
   draft:
-    needs: build
+    needs: [build, advisories]
     runs-on: ubuntu-24.04
     permissions:
       contents: write
