@@ -15,7 +15,6 @@ import io.prometheus.metrics.model.snapshots.ClassicHistogramBuckets;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot;
 import io.prometheus.metrics.model.snapshots.HistogramSnapshot.HistogramDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.Labels;
-import io.prometheus.metrics.model.snapshots.PrometheusNaming;
 import io.prometheus.metrics.model.snapshots.Unit;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -34,7 +33,7 @@ import org.rmqtt.api.broker.HistogramView;
  * written. Each figure has a family of its own with its type; RMQTT's three families, in which the name of a figure is a label,
  * are there too. One thread.
  *
- * <p>Names that end in {@code _total}, {@code _created}, {@code _bucket} or {@code _info} the registry refuses, although they are
+ * <p>Names that end in {@code _total}, {@code _created}, {@code _bucket} or {@code _info} the registry refuses or shortens, although they are
  * allowed as long as they are not part of another family; they go in with a colon behind them, which is taken off the page. Of
  * two families that cannot stand beside each other in OpenMetrics, the later one has {@code _value} behind its name.
  */
@@ -244,7 +243,7 @@ public final class Prometheus implements AutoCloseable {
             family += "_value";
         }
         Stream.of(suffixes).map(family::concat).forEach(taken::add);
-        return PrometheusNaming.isValidMetricName(family) ? family : family + REFUSED;
+        return family.matches(".*_(total|created|bucket|info)") ? family + REFUSED : family;
     }
 
     /** The page. */
