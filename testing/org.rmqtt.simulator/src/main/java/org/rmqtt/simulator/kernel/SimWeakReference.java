@@ -1,6 +1,7 @@
 package org.rmqtt.simulator.kernel;
 
 import java.lang.ref.WeakReference;
+import org.jetbrains.annotations.Nullable;
 
 /** A weak reference that the seed clears, instead of the garbage collector. Most are cleared at once, since a cache hit can hide a loss. */
 final class SimWeakReference<T> extends WeakReference<T> {
@@ -14,7 +15,7 @@ final class SimWeakReference<T> extends WeakReference<T> {
     }
 
     @Override
-    public T get() {
+    public @Nullable T get() {
         return remainingHits-- > 0 ? value : null;
     }
 }
