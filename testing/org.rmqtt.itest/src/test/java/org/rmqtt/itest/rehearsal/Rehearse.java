@@ -24,6 +24,10 @@ import picocli.CommandLine.Option;
         showDefaultValues = true,
         description = "Applies operator steps in seeded random order to each shipped deployment, under traffic.")
 public final class Rehearse implements Callable<Integer> {
+    private static final String OPTIMIZING_COMPILER =
+            "-XX:TieredStopAtLevel=4 -XX:CICompilerCount=2 -XX:Tier4InvocationThreshold=50000"
+                    + " -XX:Tier4MinInvocationThreshold=6000 -XX:Tier4CompileThreshold=150000";
+
     @Option(names = "--seed", description = "Decides the steps and their nodes, but not the timing.")
     long seed = 1;
 
@@ -106,8 +110,8 @@ public final class Rehearse implements Callable<Integer> {
     /** Ends at the first violation, because the model no longer describes the deployment. */
     private boolean rehearse(Deployment deployment, List<Step> plan) throws Exception {
         Path directory = Files.createTempDirectory("rehearsal");
-        // the young generation has its default share, as in production
-        String javaOptions = isFull ? "-Xmx%dm -Xmn%dm".formatted(heap, heap / 3) : "";
+        // as in production, the young generation has its default share, and C2 compiles the ciphers
+        String javaOptions = isFull ? "-Xmx%dm -Xmn%dm %s".formatted(heap, heap / 3, OPTIMIZING_COMPILER) : "";
         Site site =
                 new Site(deployment, directory, Map.of(Containers.DOWN_TIMEOUT, "5s", "RMQTT_JAVA_OPTS", javaOptions));
         Ballast ballast = new Ballast(heap);
