@@ -7,7 +7,7 @@ const closed = (key, value) => (value?.type === "object" && value.properties ? {
 const { paths, components } = JSON.parse(await (await fetch(url + "/dashboard/openapi.json")).text(), closed);
 const ajv = new Ajv({ strict: false, validateFormats: false });
 
-const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", version: 1, bundle: "org.example" };
+const values = { id: 1, clientid: "typed", topic: "a/b", plugin: "rmqtt-sys-topic", name: "far", username: "ada", kind: "clientid", value: "eve", version: 1, listener: "tcp.external", bundle: "org.example" };
 const bodies = {
   start_trace: { topic: "#" },
   subscribe: { clientid: "typed", topics: "a/#,b,c/#/d" },
@@ -22,12 +22,14 @@ const bodies = {
   set_cluster_plugin_config: { publish_interval: "1m" },
   test_bridge_settings: { plugin: "rmqtt-bridge-egress-mqtt", bridge: { server: new URL(url).host, connect_timeout: "500ms" } },
   preview_bridge: { plugin: "rmqtt-republish", bridge: { "entries.0.local.topic_filter": "a", "entries.0.remote.topic": "b" }, topic: "a" },
+  set_bridge: { enable: true },
+  set_listener_config: { max_inflight: 20 },
   set_leader: { node_id: 1 },
   set_cluster_node: { grpc_addr: "127.0.0.1:1", raft_addr: "127.0.0.1:2" },
   start_rebalancing: { node_id: 1 },
   give_up_nodes: { nodes: [2] },
 };
-const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|delete_queue|_jar$/;
+const refused = /kick_client|set_leader|cluster_node|give_up|roll_back|delete_queue|delete_bridge|_jar$/;
 const faults = [];
 
 function check(name, schema, value) {
@@ -36,6 +38,7 @@ function check(name, schema, value) {
 
 async function call(path, method, { operationId: name, parameters, requestBody, responses }) {
   const own = { ...values, ...(/bridge|dead_letters/.test(name) && { plugin: "rmqtt-bridge-egress-mqtt" }), ...(/kick/.test(name) && { clientid: "nobody" }) };
+  if (name === "delete_bridge") own.name = "unknown";
   const query = new URLSearchParams(parameters.filter((each) => each.in === "query" && each.required).map((each) => [each.name, own[each.name]]));
   if (requestBody?.content["application/json"]) check(name, requestBody.content["application/json"].schema, bodies[name]);
   const headers = { Authorization: "Bearer open", "Content-Type": "application/json" };

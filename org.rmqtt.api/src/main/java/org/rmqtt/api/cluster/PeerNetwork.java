@@ -1,6 +1,7 @@
 package org.rmqtt.api.cluster;
 
 import java.util.Collection;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -19,6 +20,11 @@ public interface PeerNetwork {
 
     /** The other nodes whose addresses are known. */
     Collection<Long> peers();
+
+    /** The address of each known node, including this one, as {@code host:port}. */
+    default Map<Long, String> addresses() {
+        return Map.of();
+    }
 
     /**
      * Sends a frame on a lane, which is opened if it is not yet; the first call for a lane returns false and opens it.

@@ -36,6 +36,9 @@ public interface NodeConfig {
      */
     void configure(String plugin, Map<String, ?> changes) throws IOException;
 
+    /** As {@link #configure}, for the keys of a listener such as {@code tcp.external}. A listener that does not exist is added. */
+    void configureListener(String listener, Map<String, ?> changes) throws IOException;
+
     /**
      * Checks that a stopped plug-in could use its settings on this node. Blocks.
      *

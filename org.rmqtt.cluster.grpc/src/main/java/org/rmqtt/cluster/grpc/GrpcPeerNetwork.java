@@ -107,6 +107,11 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         LOG.info("Node {} listening for other nodes on {}", settings.nodeId(), settings.bind());
     }
 
+    @Override
+    public Map<Long, String> addresses() {
+        return settings.addresses();
+    }
+
     Settings settings() {
         return settings;
     }

@@ -3,6 +3,7 @@ package org.rmqtt.config.check;
 import java.io.PrintStream;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.config.key.Declaration;
+import org.rmqtt.config.key.Descriptions;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
 

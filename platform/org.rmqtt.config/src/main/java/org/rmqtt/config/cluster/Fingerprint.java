@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.toml.Canonical;
 
 /** The digests of a scope's shared values, in buckets, so that nodes can find a differing key without exchanging all keys. Immutable. */
@@ -21,7 +23,8 @@ final class Fingerprint {
     Fingerprint(String scope, Map<String, String> values, LocalKeys local) {
         this.values = values;
         this.local = local;
-        values.forEach((key, value) -> {
+        Map<String, String> compared = scope.equals(ClusterConfig.SETTINGS) ? TablePath.withoutGaps(values) : values;
+        compared.forEach((key, value) -> {
             String path = scope + "/" + key;
             if (!local.contains(path)) {
                 String name = path.substring(0, Math.min(path.length(), MAX_KEY_CHARS));

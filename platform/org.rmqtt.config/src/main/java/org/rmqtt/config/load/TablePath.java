@@ -1,5 +1,6 @@
 package org.rmqtt.config.load;
 
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,6 +30,23 @@ public record TablePath(String list, int index, String rest) {
                 .ifPresent(path -> tables.computeIfAbsent(path.index, index -> new TreeMap<>())
                         .put(path.rest, value)));
         return tables;
+    }
+
+    /** The values with the tables of each list numbered consecutively. A table that is deleted at run time leaves a gap. */
+    public static <V> Map<String, V> withoutGaps(Map<String, V> values) {
+        Map<String, SortedMap<Integer, Map<String, V>>> lists = new HashMap<>();
+        Map<String, V> result = new HashMap<>();
+        values.forEach((key, value) -> of(key).ifPresentOrElse(
+                        path -> lists.computeIfAbsent(path.list, list -> tables(values, list)),
+                        () -> result.put(key, value)));
+        lists.forEach((list, tables) -> {
+            int index = 0;
+            for (Map<String, V> table : tables.values()) {
+                String prefix = list + "." + index++ + ".";
+                table.forEach((key, value) -> result.put(prefix + key, value));
+            }
+        });
+        return result;
     }
 
     /** The path of the same key in the table at another index. */

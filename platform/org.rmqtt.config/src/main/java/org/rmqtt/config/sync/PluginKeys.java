@@ -8,6 +8,7 @@ import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeyCatalog;
+import org.rmqtt.config.key.Descriptions;
 import org.rmqtt.config.key.InstalledBundle;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
@@ -48,6 +49,20 @@ public final class PluginKeys implements KeyCatalog {
     @Override
     public List<DeclaredKey> tableKeys(String plugin, Set<String> present) {
         Section section = of(plugin);
-        return section == null ? List.of() : section.schema().tableKeys(present);
+        if (section == null) {
+            return List.of();
+        }
+        Descriptions descriptions = new Descriptions(catalog.declaration(plugin).orElseThrow(), section.schema());
+        return section.schema().tableKeys(present).stream()
+                .map(key -> new DeclaredKey(
+                        key.name(),
+                        key.type(),
+                        key.absent(),
+                        key.change(),
+                        key.isRequired(),
+                        descriptions.of(key),
+                        key.whyIgnored(),
+                        key.check()))
+                .toList();
     }
 }

@@ -67,7 +67,9 @@ class HttpApiIT {
         for (JsonObject endpoint : endpoints) {
             String path = endpoint.get("path").getAsString().replace("/api/v1", "");
             if (endpoint.get("method").getAsString().equals("GET")) {
-                String filled = path.replace("{id}", "1").replaceAll("\\{\\*?\\w+}", "x");
+                String filled = path.replace("{id}", "1")
+                        .replace("{listener}", "tcp.external")
+                        .replaceAll("\\{\\*?\\w+}", "x");
                 String query = Map.of("/sessions/errors", "?clientid=x", "/topics/explain", "?clientid=x&topic=t")
                         .getOrDefault(path, "");
                 assertThat(api.get(filled + query).status())

@@ -21,7 +21,7 @@ class RehearsalIT {
 
     @Test
     void aSecuredClusterSurvivesItsOperator() throws Exception {
-        play(List.of("set-by-shell", "toggle-plugin", "sighup", "update-topic-tree"));
+        play(List.of("set-by-shell", "toggle-plugin", "delete-bridge", "edit-listener", "sighup", "update-topic-tree"));
     }
 
     @Test

@@ -67,11 +67,13 @@ import org.rmqtt.api.queue.QueueControl;
 import org.rmqtt.http.api.deploy.JarEndpoints;
 import org.rmqtt.http.api.endpoints.AccessEndpoints;
 import org.rmqtt.http.api.endpoints.BackupArchive;
+import org.rmqtt.http.api.endpoints.BridgeConfigEndpoints;
 import org.rmqtt.http.api.endpoints.BridgeTestEndpoint;
 import org.rmqtt.http.api.endpoints.ClientEndpoints;
 import org.rmqtt.http.api.endpoints.DeliveryEndpoints;
 import org.rmqtt.http.api.endpoints.DiagnosticArchive;
 import org.rmqtt.http.api.endpoints.Endpoints;
+import org.rmqtt.http.api.endpoints.ListenerEndpoints;
 import org.rmqtt.http.api.endpoints.MqttEndpoints;
 import org.rmqtt.http.api.endpoints.PluginForms;
 import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
@@ -208,7 +210,8 @@ public final class HttpApi implements ConfigurationListener {
         replicas = new HistoryReplicas(data, () -> settings.retention(), System::currentTimeMillis);
         PluginActions plugins =
                 new PluginActions(registry, configurations, config, keys, () -> figuresOfPlugins, executor, tokens);
-        NodeFacts facts = new NodeFacts(runtime.nodeId(), String.valueOf(context.getProperty("rmqtt.version")), data);
+        NodeFacts facts = new NodeFacts(
+                runtime.nodeId(), this::nodeName, String.valueOf(context.getProperty("rmqtt.version")), data);
         health = new Health(
                 runtime,
                 () -> listeners,
@@ -261,7 +264,10 @@ public final class HttpApi implements ConfigurationListener {
         new SessionSearch(queries, runtime, executor).addTo(all);
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new TenantEndpoints(queries, runtime).addTo(all);
-        new PluginForms(context, queries, keys, () -> metatypes).addTo(all);
+        PluginForms forms = new PluginForms(context, queries, keys, () -> metatypes);
+        forms.addTo(all);
+        new ListenerEndpoints(queries, forms, configurations, config, executor).addTo(all);
+        new BridgeConfigEndpoints(queries, cluster, plugins, executor).addTo(all);
         new SettingsEndpoint(queries, config, executor).addTo(all);
         new BridgeTestEndpoint(context, runtime, plugins).addTo(all);
         new JarEndpoints(context, configurations, queries, data.resolve("http-api-jars")).addTo(all);
@@ -298,6 +304,10 @@ public final class HttpApi implements ConfigurationListener {
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);
             return found;
         };
+    }
+
+    private String nodeName() {
+        return queries.name(queries.self());
     }
 
     private JsonArray alarmMeters() {

@@ -3,6 +3,7 @@ package org.rmqtt.http.api.endpoints;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.gson.JsonObject;
+import com.google.gson.JsonPrimitive;
 import java.io.IOException;
 import java.util.Base64;
 import java.util.List;
@@ -36,6 +37,7 @@ public final class BridgeTestEndpoint {
     private static final long TIMEOUT_SECONDS = 10;
 
     private static final String PREFIX = "bridges.0.";
+    private static final JsonPrimitive MASK = new JsonPrimitive("***");
 
     private final BundleContext context;
     private final BrokerRuntime runtime;
@@ -155,10 +157,17 @@ public final class BridgeTestEndpoint {
 
     private Map<String, Object> properties(String plugin, JsonObject bridge) {
         Map<String, Object> properties = new TreeMap<>();
+        Map<String, Object> saved = bridge.get("name") instanceof JsonPrimitive name
+                ? SavedBridge.find(plugins.values(plugin), name.getAsString())
+                        .map(SavedBridge::values)
+                        .orElse(Map.of())
+                : Map.of();
         try {
-            bridge.asMap()
-                    .forEach((key, value) ->
-                            properties.put(PREFIX + key, plugins.property(plugin, PREFIX + key, value)));
+            bridge.asMap().forEach((key, value) -> {
+                // a preview would disclose the secret of an entry
+                boolean isMasked = MASK.equals(value) && saved.containsKey(key) && !key.startsWith("entries.");
+                properties.put(PREFIX + key, isMasked ? saved.get(key) : plugins.property(plugin, PREFIX + key, value));
+            });
         } catch (ApiException e) {
             throw invalid(e);
         }

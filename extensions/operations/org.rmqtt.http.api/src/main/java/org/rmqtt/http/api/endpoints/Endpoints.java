@@ -18,7 +18,6 @@ import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
-import org.rmqtt.http.api.node.NodeFacts;
 import org.rmqtt.http.api.node.NodeQueries;
 
 /** All endpoints, by RMQTT's paths. */
@@ -93,6 +92,7 @@ public final class Endpoints {
                         return Reply.json(rows);
                     }));
         }
+        new HostsEndpoint(queries).addTo(all);
         clients.addTo(all);
         mqtt.addTo(all);
         access.addTo(all);
@@ -202,10 +202,10 @@ public final class Endpoints {
         return json;
     }
 
-    private static JsonObject nodeObject(long node, Object answer) {
+    private JsonObject nodeObject(long node, Object answer) {
         JsonObject json = new JsonObject();
         json.addProperty("node_id", node);
-        json.addProperty("node_name", NodeFacts.name(node));
+        json.addProperty("node_name", queries.name(node));
         if (!(answer instanceof JsonElement)) {
             json.addProperty("error", answer.toString());
         }

@@ -16,7 +16,6 @@ import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
-import org.rmqtt.http.api.node.NodeFacts;
 import org.rmqtt.http.api.node.NodeQueries;
 
 /** The endpoints for statistics, metrics and their past. */
@@ -120,10 +119,10 @@ final class FigureEndpoints {
                         .thenApply(answer -> Reply.json(row(kind, request.node(), answer)))));
     }
 
-    private static JsonObject row(String kind, long node, Object answer) {
+    private JsonObject row(String kind, long node, Object answer) {
         JsonObject about = new JsonObject();
         about.addProperty("id", node);
-        about.addProperty("name", NodeFacts.name(node));
+        about.addProperty("name", queries.name(node));
         about.addProperty("running", answer instanceof JsonElement);
         JsonObject row = new JsonObject();
         row.add("node", about);
@@ -131,7 +130,7 @@ final class FigureEndpoints {
         return row;
     }
 
-    private static JsonObject sum(String kind, Map<Long, Object> answers) {
+    private JsonObject sum(String kind, Map<Long, Object> answers) {
         Map<String, Long> sum = new LinkedHashMap<>();
         JsonObject nodes = new JsonObject();
         answers.forEach((node, answer) -> {

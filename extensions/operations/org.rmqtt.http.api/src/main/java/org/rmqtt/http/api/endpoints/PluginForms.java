@@ -25,7 +25,7 @@ public record PluginForms(
     public void addTo(List<Endpoint> all) {
         queries.offer("plugin.settings", with -> {
             String plugin = with.get("plugin").getAsString();
-            JsonArray rows = settings(plugin);
+            JsonArray rows = settings(KeyCatalog.pid(plugin));
             return queries.ask(queries.self(), "plugin.config", with).thenApply(values -> {
                 keys.tableKeys(plugin, values.getAsJsonObject().keySet()).forEach(key -> rows.add(show(key)));
                 return rows;
@@ -41,13 +41,16 @@ public record PluginForms(
                         queries.ask(request.node(), "plugin.settings", Json.of("plugin", request.path("plugin"))))));
     }
 
-    private JsonArray settings(String plugin) {
-        String pid = KeyCatalog.pid(plugin);
+    /** The keys of a PID or a factory PID. */
+    JsonArray settings(String pid) {
         MetaTypeService service = AccessActions.running(metatypes.get(), "org.apache.felix.metatype");
         return Json.array(Arrays.stream(context.getBundles())
                 .map(service::getMetaTypeInformation)
-                .filter(described ->
-                        described != null && Arrays.asList(described.getPids()).contains(pid))
+                .filter(described -> described != null
+                        && Stream.of(described.getPids(), described.getFactoryPids())
+                                .filter(Objects::nonNull)
+                                .flatMap(Stream::of)
+                                .anyMatch(pid::equals))
                 .limit(1)
                 .map(described -> described
                         .getObjectClassDefinition(pid, null)

@@ -8,6 +8,7 @@ import java.lang.management.RuntimeMXBean;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 import org.rmqtt.http.api.http.Json;
 
 /** What is known of this node and of the machine below it. */
@@ -15,17 +16,15 @@ public final class NodeFacts {
     private static final Path LOADS = Path.of("/proc/loadavg");
 
     private final long nodeId;
+    private final Supplier<String> name;
     private final String version;
     private final Path dataDir;
 
-    public NodeFacts(long nodeId, String version, Path dataDir) {
+    public NodeFacts(long nodeId, Supplier<String> name, String version, Path dataDir) {
+        this.name = name;
         this.nodeId = nodeId;
         this.version = version;
         this.dataDir = dataDir;
-    }
-
-    public static String name(long nodeId) {
-        return nodeId + "@127.0.0.1";
     }
 
     private static String uptime() {
@@ -44,7 +43,7 @@ public final class NodeFacts {
         json.addProperty("uptime", uptime());
         json.addProperty("running", true);
         json.addProperty("node_id", nodeId);
-        json.addProperty("node_name", name(nodeId));
+        json.addProperty("node_name", name.get());
         return json;
     }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -95,6 +96,19 @@ public final class NodeQueries {
             nodes.addAll(current.peers());
         }
         return List.copyOf(nodes);
+    }
+
+    /** The address at which other nodes reach a node; empty without a cluster. */
+    public Optional<String> address(long node) {
+        return Optional.ofNullable(network).map(current -> current.addresses().get(node));
+    }
+
+    /** The id of a node and its host, as in {@code 1@10.0.0.7}. */
+    public String name(long node) {
+        return node + "@"
+                + address(node)
+                        .map(address -> address.replaceFirst(":\\d+$", ""))
+                        .orElse(node == self ? Hosts.OWN_NAME : "unknown");
     }
 
     public long self() {

@@ -153,6 +153,16 @@ public final class PluginActions {
         return json;
     }
 
+    /** The values of a plug-in's keys, with their secrets. Blocks. */
+    public Map<String, Object> values(String plugin) {
+        view(plugin);
+        try {
+            return FrameworkUtil.asMap(propertiesOf(configurations.getConfiguration(KeyCatalog.pid(plugin), "?")));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     private JsonObject config(String plugin) throws IOException {
         Dictionary<String, Object> properties =
                 configurations.getConfiguration(KeyCatalog.pid(plugin), "?").getProperties();
@@ -257,16 +267,20 @@ public final class PluginActions {
 
     /** Validates a JSON value and converts it for Config Admin. */
     public Object property(String plugin, String key, JsonElement value) {
-        Object plain = value.isJsonArray()
+        try {
+            return keys.convert(plugin, key, plainOrList(key, value));
+        } catch (IllegalArgumentException e) {
+            throw ApiException.bad(e.getMessage());
+        }
+    }
+
+    /** A JSON value as a file would have it. */
+    public static Object plainOrList(String key, JsonElement value) {
+        return value.isJsonArray()
                 ? value.getAsJsonArray().asList().stream()
                         .map(each -> plain(key, each))
                         .toList()
                 : plain(key, value);
-        try {
-            return keys.convert(plugin, key, plain);
-        } catch (IllegalArgumentException e) {
-            throw ApiException.bad(e.getMessage());
-        }
     }
 
     private static Object plain(String key, JsonElement value) {

@@ -1,4 +1,4 @@
-package org.rmqtt.config.check;
+package org.rmqtt.config.key;
 
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -12,20 +12,19 @@ import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.KeySchema;
-import org.rmqtt.config.key.Declaration;
 import org.w3c.dom.Element;
 import org.w3c.dom.NodeList;
 import org.xml.sax.SAXException;
 import org.xml.sax.helpers.DefaultHandler;
 
 /** What a plug-in's jar says that its keys do: in their declarations, in its Metatype, or in the pages of its manual. */
-final class Descriptions {
+public final class Descriptions {
     private final Map<String, String> metatype = new HashMap<>();
     private final Map<String, Manual> pages = new LinkedHashMap<>();
     private final List<String> sections;
 
     /** Throws an {@link IllegalArgumentException} if the jar cannot be read. */
-    Descriptions(Declaration declaration, KeySchema schema) {
+    public Descriptions(Declaration declaration, KeySchema schema) {
         sections = schema.manual();
         try {
             byte[] xml = declaration.resource("OSGI-INF/metatype/" + declaration.type() + ".xml");
@@ -58,7 +57,7 @@ final class Descriptions {
     }
 
     /** The description of a key; empty if there is none. */
-    String of(DeclaredKey key) {
+    public String of(DeclaredKey key) {
         String declared = key.description().isEmpty() ? metatype.getOrDefault(key.name(), "") : key.description();
         if (!declared.isEmpty()) {
             return declared;

@@ -1,4 +1,4 @@
-package org.rmqtt.config.check;
+package org.rmqtt.config.key;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 import java.util.regex.Pattern;
 
 /** What the tables of the manual say that keys do, so that it stands in one place. */
-final class Manual {
+public final class Manual {
     private static final Pattern QUOTED = Pattern.compile("`([^`]+)`");
 
     private record Row(String heading, String key, String text) {}
@@ -18,7 +18,7 @@ final class Manual {
     private final List<Row> rows = new ArrayList<>();
 
     /** One Markdown page. */
-    Manual(byte[] page) {
+    public Manual(byte[] page) {
         String heading = "";
         boolean isCode = false;
         List<String> columns = List.of();
@@ -58,7 +58,7 @@ final class Manual {
     }
 
     /** The text for a key, or for the table that it is in, below some headings; null if there is none. */
-    String of(Predicate<String> headings, String key) {
+    public String of(Predicate<String> headings, String key) {
         return rows.stream()
                 .filter(row -> headings.test(row.heading) && (key + ".").startsWith(row.key + "."))
                 .max(Comparator.comparingInt(row -> row.key.length()))

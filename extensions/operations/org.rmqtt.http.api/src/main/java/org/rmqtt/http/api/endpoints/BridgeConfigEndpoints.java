@@ -1,0 +1,96 @@
+package org.rmqtt.http.api.endpoints;
+
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
+import org.rmqtt.api.config.ClusterConfig;
+import org.rmqtt.http.api.http.ApiException;
+import org.rmqtt.http.api.http.Endpoint;
+import org.rmqtt.http.api.http.Json;
+import org.rmqtt.http.api.http.Reply;
+import org.rmqtt.http.api.http.Request;
+import org.rmqtt.http.api.node.ClusterChanges;
+import org.rmqtt.http.api.node.NodeQueries;
+import org.rmqtt.http.api.node.PluginActions;
+
+/** Changes or deletes a bridge on all nodes, by its name. */
+public record BridgeConfigEndpoints(
+        NodeQueries queries, ClusterChanges changes, PluginActions plugins, Executor executor) {
+    private static final String PATH = "/bridges/{plugin}/{name}";
+    private static final String SET = "bridge.set";
+    private static final String REDUCE = "bridge.reduce";
+
+    public void addTo(List<Endpoint> all) {
+        offer(SET, (bridge, keys) -> keys);
+        offer(REDUCE, BridgeConfigEndpoints::reduction);
+        all.add(new Endpoint("PUT", PATH, "set_bridge", "Changes keys of a bridge on all nodes", List.of(), this::set));
+        all.add(new Endpoint(
+                "DELETE",
+                PATH,
+                "delete_bridge",
+                "Deletes a bridge from the configuration of all nodes",
+                List.of(),
+                this::delete));
+    }
+
+    private void offer(String query, BiFunction<SavedBridge, JsonObject, JsonObject> edit) {
+        queries.offer(query, with -> {
+            String plugin = with.get("plugin").getAsString();
+            return CompletableFuture.supplyAsync(
+                            () -> find(plugin, with.get("name").getAsString()), executor)
+                    .thenApply(bridge -> bridge.withPrefix(edit.apply(bridge, with.getAsJsonObject("keys"))))
+                    .thenCompose(keys ->
+                            queries.ask(queries.self(), "plugin.set", Json.of("plugin", plugin, "config", keys)));
+        });
+    }
+
+    /** Removes all keys but the given ones. What remains is incomplete, so it is disabled. */
+    private static JsonObject reduction(SavedBridge bridge, JsonObject remaining) {
+        JsonObject removal = bridge.removal(key -> !remaining.has(key));
+        if (!removal.isEmpty() && !remaining.isEmpty()) {
+            removal.addProperty("enable", false);
+        }
+        return removal;
+    }
+
+    private SavedBridge find(String plugin, String name) {
+        return SavedBridge.find(plugins.values(plugin), name)
+                .orElseThrow(() -> ApiException.missing(plugin + " has no bridge " + name));
+    }
+
+    private Predicate<String> isShared(String plugin, SavedBridge bridge) {
+        return key -> changes.isShared(ClusterConfig.SETTINGS, plugin + "/" + bridge.prefix() + key);
+    }
+
+    private CompletionStage<Reply> onEachNode(String query, Request request, JsonObject keys) {
+        return changes.onEachNode(
+                query, Json.of("plugin", request.path("plugin"), "name", request.path("name"), "keys", keys));
+    }
+
+    private CompletionStage<Reply> set(Request request) {
+        String plugin = request.path("plugin");
+        SavedBridge bridge = find(plugin, request.path("name"));
+        JsonObject keys = request.object().json();
+        return keys.keySet().stream().allMatch(isShared(plugin, bridge))
+                ? changes.configure(request.caller(), plugin, bridge.withPrefix(keys))
+                : onEachNode(SET, request, keys);
+    }
+
+    /** Each node removes its node-local keys. The others are removed through the Raft log, so that a node that is down follows. */
+    private CompletionStage<Reply> delete(Request request) {
+        String plugin = request.path("plugin");
+        SavedBridge bridge = find(plugin, request.path("name"));
+        JsonObject shared = bridge.removal(isShared(plugin, bridge));
+        if (!shared.has("name")) {
+            return onEachNode(REDUCE, request, new JsonObject());
+        }
+        shared.add("enable", JsonNull.INSTANCE);
+        return onEachNode(REDUCE, request, shared)
+                .thenCompose(reduced -> changes.configure(request.caller(), plugin, bridge.withPrefix(shared)));
+    }
+}
