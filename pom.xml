@@ -62,6 +62,9 @@
     <module>sdk/org.rmqtt.plugin.template</module>
     <module>sdk/org.rmqtt.testkit</module>
     <module>sdk/org.rmqtt.bom</module>
+    <module>platform/org.rmqtt.lib.toml</module>
+    <module>platform/org.rmqtt.lib.crypto</module>
+    <module>platform/org.rmqtt.packaging</module>
     <module>platform/org.rmqtt.lib.grpc</module>
     <module>platform/org.rmqtt.lib.ratis</module>
     <module>org.rmqtt.cluster.grpc</module>

@@ -119,6 +119,7 @@
     <mariadb.version>3.5.11</mariadb.version>
     <unboundid.version>7.0.7</unboundid.version>
     <opentelemetry.version>1.69.1</opentelemetry.version>
+    <marked.version>18.1.3</marked.version>
     <uplot.version>1.6.30</uplot.version>
     <paho-js.version>1.1.0</paho-js.version>
     <openapi-generator.version>7.27.0</openapi-generator.version>
@@ -144,6 +145,7 @@
     <palantir.version>2.71.0</palantir.version>
     <protobuf-plugin.version>3.10.3</protobuf-plugin.version>
     <jacoco.version>0.8.14</jacoco.version>
+    <dependency-plugin.version>3.8.1</dependency-plugin.version>
     <surefire.version>3.5.4</surefire.version>
     <compiler-plugin.version>3.14.0</compiler-plugin.version>
     <resources-plugin.version>3.3.1</resources-plugin.version>
@@ -220,7 +222,7 @@
         <plugin><artifactId>maven-clean-plugin</artifactId><version>3.4.1</version></plugin>
         <plugin><artifactId>maven-install-plugin</artifactId><version>3.1.4</version></plugin>
         <plugin><artifactId>maven-deploy-plugin</artifactId><version>3.1.4</version></plugin>
-        <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.8.1</version></plugin>
+        <plugin><artifactId>maven-dependency-plugin</artifactId><version>${dependency-plugin.version}</version></plugin>
         <plugin><artifactId>maven-antrun-plugin</artifactId><version>3.1.0</version></plugin>
         <plugin><artifactId>maven-shade-plugin</artifactId><version>3.6.0</version></plugin>
         <plugin><artifactId>maven-assembly-plugin</artifactId><version>3.7.1</version></plugin>
@@ -354,8 +356,9 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
-            <id>lint-classpath</id>
-            <phase>pre-integration-test</phase>
+            <!-- for the linters and the third-party notices -->
+            <id>classpath</id>
+            <phase>prepare-package</phase>
             <goals><goal>build-classpath</goal></goals>
             <configuration><outputFile>${project.build.directory}/classpath.txt</outputFile></configuration>
           </execution>

@@ -11,9 +11,11 @@
     <file><source>target/rmqtt.jar</source><outputDirectory>.</outputDirectory></file>
     <file><source>../LICENSE</source><outputDirectory>.</outputDirectory></file>
     <file><source>../NOTICE</source><outputDirectory>.</outputDirectory></file>
+    <file><source>target/THIRD-PARTY.txt</source><outputDirectory>.</outputDirectory></file>
     <file><source>plugins.README</source><outputDirectory>plugins</outputDirectory><destName>README</destName></file>
   </files>
   <fileSets>
+    <fileSet><directory>../extensions/operations/org.rmqtt.dashboard/target/classes/dashboard/manual</directory><outputDirectory>.</outputDirectory></fileSet>
     <fileSet><directory>../config</directory><outputDirectory>config</outputDirectory><excludes><exclude>passwd</exclude></excludes></fileSet>
     <fileSet><directory>.</directory><includes><include>rmqtt.service</include><include>Dockerfile</include><include>entrypoint</include><include>healthcheck</include><include>compose.yaml</include><include>haproxy.cfg</include><include>helm/**</include><include>kubernetes.yaml</include><include>grafana-dashboard.json</include><include>prometheus-alerts.yaml</include></includes><outputDirectory>deploy</outputDirectory></fileSet>
     <fileSet><directory>target/sdk</directory><outputDirectory>sdk</outputDirectory><useDefaultExcludes>false</useDefaultExcludes></fileSet>

@@ -63,7 +63,11 @@
     <!-- a tool of the launcher, and no bundle of the server -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.mosquitto</artifactId><version>${project.version}</version><scope>test</scope></dependency>
 
+    <!-- programs that this build runs -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.packaging</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+
     <!-- the SDK: built before this module, and no part of the server -->
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.plugin.template</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded-plugins</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-testkit</artifactId><version>${project.version}</version><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-bom</artifactId><version>${project.version}</version><type>pom</type><scope>test</scope><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
@@ -97,7 +101,8 @@
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-core</artifactId></dependency>
-    <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.lib.toml</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.lib.crypto</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>guava</artifactId><version>${guava.version}</version></dependency>
     <dependency><groupId>com.google.guava</groupId><artifactId>failureaccess</artifactId><version>${guava.failureaccess.version}</version></dependency>
@@ -190,7 +195,7 @@
             <configuration>
               <outputDirectory>${project.build.directory}/launcher</outputDirectory>
               <stripVersion>true</stripVersion>
-              <includeArtifactIds>org.rmqtt.launcher,org.apache.felix.framework,picocli,toml,core,slf4j-api,logback-classic,logback-core</includeArtifactIds>
+              <includeArtifactIds>org.rmqtt.launcher,org.apache.felix.framework,picocli,slf4j-api,logback-classic,logback-core</includeArtifactIds>
             </configuration>
           </execution>
         </executions>
@@ -203,7 +208,7 @@
             <id>clear-export</id>
             <phase>prepare-package</phase>
             <goals><goal>run</goal></goals>
-            <configuration><target><delete dir="${project.build.directory}/export"/></target></configuration>
+            <configuration><target><delete dir="${project.build.directory}/export"/><delete dir="${project.build.directory}/launcher"/></target></configuration>
           </execution>
           <execution>
             <id>jar</id>
@@ -266,7 +271,7 @@
             </configuration>
           </execution>
           <execution>
-            <!-- what rmqttd new-plugin copies; it looks for sdk/ next to rmqtt.jar -->
+            <!-- the third-party notices, and sdk/, which rmqttd new-plugin looks for next to rmqtt.jar -->
             <id>sdk</id>
             <phase>package</phase>
             <goals><goal>run</goal></goals>
@@ -288,6 +293,18 @@
                 <publish module="sdk/org.rmqtt.embedded.plugins" artifact="rmqtt-embedded-plugins"/>
                 <publish module="sdk/org.rmqtt.testkit" artifact="rmqtt-testkit"/>
                 <publish module="sdk/org.rmqtt.bom" artifact="rmqtt-bom"/>
+                <copy file="${project.basedir}/../sdk/org.rmqtt.plugin.template/target/org.rmqtt.plugin.template-${project.version}.jar" tofile="${sdk}/example-plugin.jar"/>
+                <presetdef name="tool">
+                  <java classpath="${org.rmqtt:org.rmqtt.packaging:jar}" fork="true" failonerror="true" logError="true" dir="${project.build.directory}">
+                    <jvmarg value="-XX:TieredStopAtLevel=1"/>
+                  </java>
+                </presetdef>
+                <tool classname="org.rmqtt.packaging.ThirdPartyNotices">
+                  <arg line="../.. THIRD-PARTY.txt rmqtt.jar"/>
+                  <arg value="${sdk}/repository/org/rmqtt/rmqtt-embedded/${project.version}/rmqtt-embedded-${project.version}.jar"/>
+                  <arg value="${sdk}/repository/org/rmqtt/rmqtt-embedded-plugins/${project.version}/rmqtt-embedded-plugins-${project.version}.jar"/>
+                </tool>
+                <tool classname="org.rmqtt.packaging.BrokerCapabilities"><arg line="sdk/repository/broker.bndrun export/rmqtt launcher"/></tool>
                 <checksum algorithm="MD5" fileext=".md5"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <checksum algorithm="SHA-1" fileext=".sha1"><fileset dir="${sdk}/repository" includes="**/*.jar,**/*.pom"/></checksum>
                 <copy todir="${sdk}/project" encoding="UTF-8">
@@ -295,11 +312,13 @@
                   <filterset>
                     <filter token="rmqtt.version" value="${project.version}"/>
                     <filter token="bnd.version" value="${bnd.version}"/>
+                    <filter token="bnd.embedded-repo.version" value="${bnd.embedded-repo.version}"/>
                     <filter token="junit.version" value="${junit.version}"/>
                     <filter token="slf4j.version" value="${slf4j.version}"/>
                     <filter token="surefire.version" value="${surefire.version}"/>
                     <filter token="compiler-plugin.version" value="${compiler-plugin.version}"/>
                     <filter token="resources-plugin.version" value="${resources-plugin.version}"/>
+                    <filter token="dependency-plugin.version" value="${dependency-plugin.version}"/>
                     <filter token="jar-plugin.version" value="${jar-plugin.version}"/>
                   </filterset>
                 </copy>

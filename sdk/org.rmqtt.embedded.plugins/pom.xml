@@ -15,6 +15,8 @@
 
   <dependencies>
     <dependency><groupId>org.rmqtt</groupId><artifactId>rmqtt-embedded</artifactId><version>${project.version}</version></dependency>
+    <!-- It is under the LGPL, so it stays a jar of its own. -->
+    <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId></dependency>
     <!-- All other compile-scope dependencies are shaded into the jar. Of the next three it includes only a part. -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.core</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage</artifactId><version>${project.version}</version></dependency>
@@ -59,7 +61,8 @@
             <includes>
               <include>org.rmqtt:org.rmqtt.*</include>
               <include>org.osgi:org.osgi.service.cm</include>
-              <include>com.electronwill.night-config:*</include>
+              <include>com.google.guava:guava</include>
+              <include>com.google.guava:failureaccess</include>
               <include>com.google.code.gson:gson</include>
               <include>io.netty:netty-codec-mqtt</include>
             </includes>
@@ -77,7 +80,6 @@
             <relocation><pattern>com.google</pattern><shadedPattern>org.rmqtt.shaded.com.google</shadedPattern></relocation>
             <relocation><pattern>org.slf4j</pattern><shadedPattern>org.rmqtt.shaded.org.slf4j</shadedPattern></relocation>
             <relocation><pattern>org.osgi</pattern><shadedPattern>org.rmqtt.shaded.org.osgi</shadedPattern></relocation>
-            <relocation><pattern>com.electronwill</pattern><shadedPattern>org.rmqtt.shaded.com.electronwill</shadedPattern></relocation>
             <relocation><pattern>io.nats</pattern><shadedPattern>org.rmqtt.shaded.io.nats</shadedPattern></relocation>
             <relocation><pattern>org.apache.commons</pattern><shadedPattern>org.rmqtt.shaded.org.apache.commons</shadedPattern></relocation>
             <relocation><pattern>org.bouncycastle</pattern><shadedPattern>org.rmqtt.shaded.org.bouncycastle</shadedPattern></relocation>
@@ -107,11 +109,14 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Tests see only the two shaded jars, as an application does. -->
+          <!-- Tests see only the two shaded jars and their dependency, as an application does. -->
           <classpathDependencyScopeExclude>compile</classpathDependencyScopeExclude>
           <additionalClasspathElements>
             <element>${project.basedir}/../org.rmqtt.embedded/target/rmqtt-embedded-${project.version}.jar</element>
           </additionalClasspathElements>
+          <additionalClasspathDependencies>
+            <dependency><groupId>com.electronwill.night-config</groupId><artifactId>toml</artifactId><version>${night-config.version}</version></dependency>
+          </additionalClasspathDependencies>
         </configuration>
       </plugin>
       <plugin><groupId>org.codehaus.mojo</groupId><artifactId>flatten-maven-plugin</artifactId></plugin>

@@ -20,6 +20,8 @@
     <!-- bnd.bnd takes what it needs of them -->
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>${uplot.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>paho-mqtt</artifactId><version>${paho-js.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.webjars.npm</groupId><artifactId>marked</artifactId><version>${marked.version}</version><scope>provided</scope></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.packaging</artifactId><version>${project.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.apache.felix</groupId><artifactId>org.apache.felix.http.servlet-api</artifactId><version>${felix.http.servlet-api.version}</version><scope>provided</scope></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
@@ -28,6 +30,26 @@
 
   <build>
     <plugins>
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The distribution contains the same files. -->
+            <id>manual</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <delete dir="${project.build.outputDirectory}/dashboard/manual"/>
+                <java classname="org.rmqtt.packaging.ShippedManual" classpath="${org.rmqtt:org.rmqtt.packaging:jar}" fork="true" failonerror="true">
+                  <arg file="../../.."/>
+                  <arg file="${project.build.outputDirectory}/dashboard/manual"/>
+                </java>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
     </plugins>

@@ -46,10 +46,7 @@ final class FrameworkProperties {
                 + "ch.qos.logback.core.rolling;version=1.6.10,ch.qos.logback.core.recovery;version=1.6.10,"
                 + "ch.qos.logback.core.encoder;version=1.6.10,"
                 + "ch.qos.logback.core.filter;version=1.6.10,"
-                + "ch.qos.logback.core.spi;version=1.6.10,ch.qos.logback.core.util;version=1.6.10,"
-                + "com.electronwill.nightconfig.core;version=3.8.3,"
-                + "com.electronwill.nightconfig.core.io;version=3.8.3,"
-                + "com.electronwill.nightconfig.toml;version=3.8.3";
+                + "ch.qos.logback.core.spi;version=1.6.10,ch.qos.logback.core.util;version=1.6.10";
     }
 
     /** Jetty waits for its configuration; without one it would listen on all addresses, port 8080. */

@@ -24,6 +24,8 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
     private static final List<String> BUNDLES = List.of(
             "org.rmqtt.session.storage-",
             "org.rmqtt.api-",
+            "org.rmqtt.lib.toml-",
+            "org.rmqtt.lib.crypto-",
             "org.rmqtt.wire-",
             "org.rmqtt.bridge.mqtt-",
             "org.rmqtt.auth.file-",

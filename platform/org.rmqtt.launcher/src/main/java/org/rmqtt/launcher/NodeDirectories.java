@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.config.toml.FileText;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.config.toml.TomlText;
 import org.rmqtt.launcher.file.OwnerOnly;
 
 /**
@@ -93,14 +93,22 @@ record NodeDirectories(Path configFile, Path dataDir, Path pluginsDir) {
             if (onlyAuto && !text.matches("(?s).*[\"']auto[\"'].*")) {
                 return null;
             }
-            try {
-                Object value = TomlFile.parse(config.toString(), text).values().get("node.id");
-                id = value == null ? null : value.toString();
-            } catch (IllegalArgumentException e) {
-                throw new IOException(e.getMessage(), e);
-            }
+            id = TomlText.of(text)
+                    .find("node.id")
+                    .map(entry -> plainId(text.substring(entry.valueStart(), entry.valueEnd())))
+                    .orElse(null);
         }
         return id;
+    }
+
+    /** The value of a TOML string or integer. The parser is in a bundle, which validates the file later. */
+    private static String plainId(String literal) {
+        String id = literal.strip().replaceAll("^[\"'+]+|[\"']+$|_", "");
+        if (!id.matches("0(x\\p{XDigit}{1,15}|o[0-7]{1,20}|b[01]{1,60})")) {
+            return id;
+        }
+        int radix = id.startsWith("0x") ? 16 : id.startsWith("0o") ? 8 : 2;
+        return Long.toString(Long.parseLong(id.substring(2), radix));
     }
 
     /** The options with the persisted node id in place of {@code auto}. Called after {@link #prepare}. */

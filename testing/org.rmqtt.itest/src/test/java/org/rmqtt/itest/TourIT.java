@@ -5,8 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,32 +16,34 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Terminal;
 import org.rmqtt.itest.fixture.Terminal.Step;
+import org.rmqtt.itest.fixture.Tools;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /**
- * Runs the {@code console} blocks of the README and of docs/getting-started/tour.md in a copy of the source tree, with free ports on
+ * Runs the {@code console} blocks of the README and of docs/getting-started/tour.md in the unpacked distribution, with free ports on
  * loopback, and compares what they print.
  */
 @Tag("long")
 @HeavyLoad
 class TourIT {
-    private static final Pattern SERVER = Pattern.compile("run/cluster|run/rmqttd( --.*)?");
+    private static final Pattern SERVER = Pattern.compile("bin/cluster|bin/rmqttd( --.*)?");
 
     @TempDir
-    Path clone;
+    Path home;
 
     private final Map<String, String> ports = new HashMap<>();
 
     @Test
     void theCommandsPrintWhatThePagesShow() throws Exception {
-        copySourceTree();
-        List<Step> tour = Terminal.steps("docs/getting-started/tour.md");
-        List<Step> readme = Terminal.steps("README.md");
-        assertThat(Terminal.steps("README.zh-CN.md")).isEqualTo(readme);
+        unpack();
+        assertThatLinksStayInside();
+        List<Step> tour = steps("docs/getting-started/tour.md");
+        List<Step> readme = steps("README.md");
+        assertThat(steps("README.zh-CN.md")).isEqualTo(readme);
 
         // the README's commands need only the broker that the tour starts first
         tour.addAll(1, readme);
-        try (Terminal terminal = new Terminal(clone, ports, Map.of())) {
+        try (Terminal terminal = new Terminal(home, ports, Map.of())) {
             for (Step step : tour) {
                 if (SERVER.matcher(step.command()).matches()) {
                     terminal.stopServer();
@@ -56,7 +56,24 @@ class TourIT {
         }
     }
 
-    private void copySourceTree() throws IOException {
+    private List<Step> steps(String page) throws IOException {
+        return Terminal.steps(home.resolve(page).toString());
+    }
+
+    private void assertThatLinksStayInside() throws IOException {
+        Pattern link = Pattern.compile("]\\((?![a-z]+:)([^)#\\s]+)");
+        try (Stream<Path> files = Files.walk(home)) {
+            for (Path page :
+                    files.filter(file -> file.toString().endsWith(".md")).toList()) {
+                link.matcher(Files.readString(page)).results().forEach(match -> assertThat(
+                                page.resolveSibling(match.group(1)))
+                        .as("a link of %s", page)
+                        .exists());
+            }
+        }
+    }
+
+    private void unpack() throws Exception {
         for (int firstNode : List.of(1883, 6060, 5363, 6003)) {
             // run/cluster adds the id of a node to the port before the first
             int free = threeFreePorts();
@@ -67,28 +84,16 @@ class TourIT {
         for (String port : List.of("8080", "8443", "8883", "11883")) {
             ports.put(port, Integer.toString(BrokerProcess.freePort()));
         }
-        Path root = BrokerProcess.root();
-        List<Path> files = new ArrayList<>(
-                List.of(root.resolve("run/rmqttd"), root.resolve("run/cluster"), root.resolve("config/rmqtt.toml")));
-        try (Stream<Path> plugins = Files.list(root.resolve("config/plugins"))) {
-            plugins.forEach(files::add);
+        Path archive = BrokerProcess.jar().resolveSibling("rmqtt-" + System.getProperty("rmqtt.version") + ".tar.gz");
+        Tools.run(home, "tar", "-xzf", archive.toString(), "--strip-components=1");
+        try (Stream<Path> plugins = Files.list(home.resolve("config/plugins"))) {
+            for (Path file : Stream.concat(
+                            plugins,
+                            Stream.of("bin/cluster", "config/rmqtt.toml").map(home::resolve))
+                    .toList()) {
+                Files.writeString(file, Terminal.localized(Files.readString(file), ports));
+            }
         }
-        for (Path file : files) {
-            Path copy = Files.copy(file, inClone(file), StandardCopyOption.COPY_ATTRIBUTES);
-            Files.writeString(copy, Terminal.localized(Files.readString(file), ports));
-        }
-        Path template = root.resolve("sdk/org.rmqtt.plugin.template/target/org.rmqtt.plugin.template-"
-                + System.getProperty("rmqtt.version") + ".jar");
-        for (Path jar : List.of(BrokerProcess.jar(), template)) {
-            assertThat(jar).exists();
-            Files.createSymbolicLink(inClone(jar), jar);
-        }
-    }
-
-    private Path inClone(Path file) throws IOException {
-        Path copy = clone.resolve(BrokerProcess.root().relativize(file));
-        Files.createDirectories(copy.getParent());
-        return copy;
     }
 
     private static int threeFreePorts() throws IOException {

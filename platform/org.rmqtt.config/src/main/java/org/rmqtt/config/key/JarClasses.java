@@ -6,22 +6,24 @@ import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.MoreKeys;
 
-/** Loads from the API, then from a library, then from one jar and its nested jars, then from what this bundle imports, such as the TOML parser. */
+/** Loads from the API, then from a library, then from one jar and its nested jars, then from what this bundle imports, then from shared libraries. */
 final class JarClasses extends ClassLoader implements Libraries.Library {
     private final BundleJar jar;
+    private final SharedLibraries shared;
     private final Libraries.@Nullable Library library;
     private final List<LibraryClasses> nested;
 
-    JarClasses(BundleJar jar, Libraries.@Nullable Library library, @Nullable String classPath) {
+    JarClasses(BundleJar jar, Libraries.@Nullable Library library, @Nullable String classPath, SharedLibraries shared) {
         super(MoreKeys.class.getClassLoader());
         this.nested = Stream.ofNullable(classPath)
                 .flatMap(entries -> Stream.of(entries.split("[,;]", -1)))
                 .map(String::strip)
                 .filter(entry -> entry.endsWith(".jar"))
-                .map(entry -> new LibraryClasses(entry, new BundleJar.Nested(jar, entry)))
+                .map(entry -> new LibraryClasses(entry, new BundleJar.Nested(jar, entry), shared))
                 .toList();
         this.library = library;
         this.jar = jar;
+        this.shared = shared;
     }
 
     BundleJar jar() {
@@ -58,9 +60,17 @@ final class JarClasses extends ClassLoader implements Libraries.Library {
             }
             return name.startsWith("javax.")
                     ? ClassLoader.getPlatformClassLoader().loadClass(name)
-                    : JarClasses.class.getClassLoader().loadClass(name);
+                    : imported(name);
         } catch (IOException e) {
             throw new ClassNotFoundException(name + ": " + e.getMessage(), e);
+        }
+    }
+
+    private Class<?> imported(String name) throws ClassNotFoundException {
+        try {
+            return JarClasses.class.getClassLoader().loadClass(name);
+        } catch (ClassNotFoundException e) {
+            return shared.loadClass(name);
         }
     }
 }

@@ -10,13 +10,14 @@ import org.rmqtt.api.config.MoreKeys;
 
 /**
  * The shipped bundles whose classes the key declarations of other jars use. Each is loaded once. A library that declares keys itself
- * sees the API and its own library; any other must be self-contained. Thread-safe.
+ * sees the API and its own library; any other sees only the shared libraries. Thread-safe.
  */
 final class Libraries {
     /** The header with the symbolic name of a jar's library. */
     private static final String HEADER = "RMQTT-Keys-Library";
 
     private final List<BundleJar> shipped;
+    private final SharedLibraries shared;
     private final Map<String, Library> loaded = new HashMap<>();
 
     /** The classes and files of one library. */
@@ -31,14 +32,15 @@ final class Libraries {
         }
     }
 
-    Libraries(List<BundleJar> shipped) {
+    Libraries(List<BundleJar> shipped, SharedLibraries shared) {
+        this.shared = shared;
         this.shipped = shipped;
     }
 
     /** A new class loader for a jar with these headers. */
     JarClasses classesOf(BundleJar jar, Attributes headers) throws IOException {
         String name = headers.getValue(HEADER);
-        return new JarClasses(jar, name == null ? null : library(name), headers.getValue("Bundle-ClassPath"));
+        return new JarClasses(jar, name == null ? null : library(name), headers.getValue("Bundle-ClassPath"), shared);
     }
 
     private synchronized @Nullable Library library(String name) throws IOException {
@@ -48,7 +50,7 @@ final class Libraries {
                 loaded.put(
                         name,
                         headers.getValue(MoreKeys.HEADER) == null
-                                ? new LibraryClasses(name, jar)
+                                ? new LibraryClasses(name, jar, shared)
                                 : classesOf(jar, headers));
             }
         }

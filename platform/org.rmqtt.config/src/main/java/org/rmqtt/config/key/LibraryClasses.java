@@ -8,16 +8,18 @@ import java.util.Map;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Loads a self-contained bundle. It reads the whole jar at once, because a library has too many classes to open the jar for each. */
+/** Loads a bundle that imports only shared libraries. It reads the whole jar at once, because a library has too many classes to open the jar for each. */
 final class LibraryClasses extends ClassLoader implements Libraries.Library {
     private final String exported;
     private final BundleJar jar;
+    private final SharedLibraries shared;
     private SoftReference<Map<String, byte[]>> entries = new SoftReference<>(null);
 
-    LibraryClasses(String exported, BundleJar jar) {
+    LibraryClasses(String exported, BundleJar jar, SharedLibraries shared) {
         super(ClassLoader.getPlatformClassLoader());
         this.exported = exported;
         this.jar = jar;
+        this.shared = shared;
     }
 
     @Override
@@ -29,7 +31,7 @@ final class LibraryClasses extends ClassLoader implements Libraries.Library {
     protected Class<?> findClass(String name) throws ClassNotFoundException {
         byte[] bytes = bytes(name);
         if (bytes == null) {
-            throw new ClassNotFoundException(name);
+            return shared.loadClass(name);
         }
         return defineClass(name, bytes, 0, bytes.length);
     }

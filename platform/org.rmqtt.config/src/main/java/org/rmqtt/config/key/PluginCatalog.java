@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.MoreKeys;
@@ -47,11 +48,12 @@ public final class PluginCatalog {
     private Map<String, Section> main;
 
     PluginCatalog(Stream<BundleJar> bundles, String pluginsDir) {
-        jars = bundles.filter(jar -> jar.name().startsWith(OURS)
-                        && !jar.name().startsWith(LIBRARIES)
-                        && jar.name().endsWith(".jar"))
-                .toList();
-        libraries = new Libraries(jars);
+        List<BundleJar> all = bundles.filter(jar -> jar.name().endsWith(".jar")).toList();
+        Predicate<BundleJar> isOurs =
+                jar -> jar.name().startsWith(OURS) && !jar.name().startsWith(LIBRARIES);
+        jars = all.stream().filter(isOurs).toList();
+        libraries = new Libraries(
+                jars, new SharedLibraries(all.stream().filter(isOurs.negate()).toList()));
         deployed = new DeployedJars(pluginsDir, libraries);
         deployed.refresh();
     }

@@ -30,13 +30,19 @@ public final class BundleClasses extends ClassLoader {
 
     /** Adds the classes of a jar that lies next to the bundles. */
     public void read(String bundle) throws IOException {
-        try (JarInputStream jar = new JarInputStream(BundleStore.open(bundle))) {
+        read(BundleStore.open(bundle));
+    }
+
+    private void read(InputStream content) throws IOException {
+        try (JarInputStream jar = new JarInputStream(content)) {
             for (JarEntry entry = jar.getNextJarEntry(); entry != null; entry = jar.getNextJarEntry()) {
                 String name = entry.getName();
                 if (name.endsWith(SUFFIX) && !name.startsWith("META-INF/")) {
                     String type =
                             name.substring(0, name.length() - SUFFIX.length()).replace('/', '.');
                     classes.putIfAbsent(type, jar.readAllBytes());
+                } else if (name.endsWith(".jar")) {
+                    read(new ByteArrayInputStream(jar.readAllBytes()));
                 } else if (name.endsWith(".toml") || name.endsWith(".md")) {
                     texts.putIfAbsent(name, jar.readAllBytes());
                 }
@@ -49,13 +55,11 @@ public final class BundleClasses extends ClassLoader {
         return texts.containsKey(name) ? new ByteArrayInputStream(texts.get(name)) : super.getResourceAsStream(name);
     }
 
+    /** The bundles come first, because the launcher has copies of some of their classes, without the libraries that those use. */
     @Override
-    protected Class<?> findClass(String name) throws ClassNotFoundException {
+    protected synchronized Class<?> loadClass(String name, boolean resolve) throws ClassNotFoundException {
         byte[] bytes = classes.remove(name);
-        if (bytes == null) {
-            throw new ClassNotFoundException(name);
-        }
-        return defineClass(name, bytes, 0, bytes.length);
+        return bytes == null ? super.loadClass(name, resolve) : defineClass(name, bytes, 0, bytes.length);
     }
 
     /** Runs a class that has {@code static int run(String[], PrintStream, PrintStream)}; gives its exit code. */
