@@ -36,6 +36,8 @@
   </dependencyManagement>
 
   <dependencies>
+    <!-- Add your libraries here, without a scope. They are embedded in the bundle with their own dependencies. -->
+
     <!-- The broker provides these at run time. -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.api</artifactId><scope>provided</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId><scope>provided</scope></dependency>
@@ -56,11 +58,46 @@
     <finalName>${project.artifactId}</finalName>
     <plugins>
       <plugin>
+        <!-- Lists the libraries for bnd.bnd. -->
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>@dependency-plugin.version@</version>
+        <executions>
+          <execution>
+            <goals><goal>build-classpath</goal></goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <outputProperty>libraries</outputProperty>
+              <fileSeparator>/</fileSeparator>
+              <pathSeparator>,</pathSeparator>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <plugin>
         <groupId>biz.aQute.bnd</groupId>
         <artifactId>bnd-maven-plugin</artifactId>
         <version>@bnd.version@</version>
         <extensions>true</extensions>
         <executions><execution><id>jar</id><goals><goal>jar</goal></goals></execution></executions>
+      </plugin>
+      <plugin>
+        <!-- Fails the build if the bundle would not resolve in the broker. -->
+        <groupId>biz.aQute.bnd</groupId>
+        <artifactId>bnd-export-maven-plugin</artifactId>
+        <version>@bnd.version@</version>
+        <dependencies>
+          <dependency><groupId>biz.aQute.bnd</groupId><artifactId>biz.aQute.bnd.embedded-repo</artifactId><version>@bnd.embedded-repo.version@</version></dependency>
+        </dependencies>
+        <configuration>
+          <bndruns><bndrun>resolve.bndrun</bndrun></bndruns>
+          <bundles><bundle>${project.build.directory}/${project.build.finalName}.jar</bundle></bundles>
+          <useMavenDependencies>false</useMavenDependencies>
+          <resolve>true</resolve>
+          <failOnChanges>false</failOnChanges>
+          <reportOptional>false</reportOptional>
+          <bundlesOnly>true</bundlesOnly>
+        </configuration>
+        <executions><execution><id>resolve</id><goals><goal>export</goal></goals></execution></executions>
       </plugin>
       <plugin><artifactId>maven-resources-plugin</artifactId><version>@resources-plugin.version@</version></plugin>
       <plugin><artifactId>maven-compiler-plugin</artifactId><version>@compiler-plugin.version@</version></plugin>

@@ -102,6 +102,43 @@ class PluginGuideIT {
         }
     }
 
+    @Test
+    void aLibraryIsEmbeddedWithItsDependenciesAndAMissingOneFailsTheBuild() throws Exception {
+        try (Terminal terminal = terminal("central")) {
+            terminal.run("\"$RMQTTD\" new-plugin pool");
+            Files.writeString(
+                    directory.resolve("pool/src/main/java/com/example/pool/Pool.java"),
+                    """
+        package com.example.pool;
+
+        @org.osgi.service.component.annotations.Component
+        public class Pool {
+            public Pool() {
+                int size = new redis.clients.jedis.ConnectionPoolConfig().getMaxTotal();
+                org.slf4j.LoggerFactory.getLogger(Pool.class).warn("Pool size: {}", size);
+            }
+        }
+        """);
+            Path pom = directory.resolve("pool/pom.xml");
+            String withJedis = Files.readString(pom)
+                    .replace(
+                            "<!-- Add your",
+                            "<dependency><groupId>redis.clients</groupId><artifactId>jedis</artifactId><version>"
+                                    + System.getProperty("rmqtt.jedis.version") + "</version>SCOPE</dependency><!--");
+            Files.writeString(pom, withJedis.replace("SCOPE", "<scope>provided</scope>"));
+            assertThat(terminal.run("cd pool && mvn package -Dmaven.test.skip"))
+                    .contains("BUILD FAILURE", "osgi.wiring.package=redis.clients.jedis");
+
+            Files.writeString(pom, withJedis.replace("SCOPE", ""));
+            assertThat(terminal.run("cd pool && mvn package -Dmaven.test.skip")).contains("BUILD SUCCESS");
+            Files.writeString(
+                    directory.resolve("rmqtt.toml"),
+                    "listener.tcp.a.addr = '127.0.0.1:0'\nhttp.laddr = '127.0.0.1:0'\n");
+            terminal.startServer(
+                    new Step("\"$RMQTTD\" --data-dir data --plugins-dir pool/target", List.of("...Pool size: 8")));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"org.rmqtt.api", "rmqtt-embedded", "rmqtt-embedded-plugins", "rmqtt-testkit", "rmqtt-bom"})
     void anArtifactHasWhatMavenCentralRequires(String artifact) {
