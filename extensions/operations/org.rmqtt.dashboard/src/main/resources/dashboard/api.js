@@ -1,4 +1,5 @@
 // Calls of the HTTP API. The token stays in this tab.
+import { nodeName } from "/dashboard/nodes.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const KEY = "rmqtt.token";
@@ -39,7 +40,7 @@ export const get = (path, query) => call("GET", withQuery(path, query));
 // A change for all nodes; it fails if one of them has not applied it. With a version, that node applies it later.
 export async function everywhere(method, path, body) {
   const { nodes, version } = await call(method, path, body);
-  const failed = nodes.filter((row) => row.error).map((row) => t("Node {0}", row.node_id) + ": " + fromServer(row.error));
+  const failed = nodes.filter((row) => row.error).map((row) => t("Node {0}", nodeName(row.node_id)) + ": " + fromServer(row.error));
   const saved = version ? [t("Saved as version {0}. These nodes have not applied it yet:", version)] : [];
   if (failed.length) throw Object.assign(new Error([...saved, ...failed].join("\n")), { isPartial: Boolean(version) });
 }

@@ -4,6 +4,7 @@ import { caller, get, may, token } from "/dashboard/api.js";
 import { el, fill } from "/dashboard/dom.js";
 import { field, form } from "/dashboard/forms.js";
 import { menu, pages } from "/dashboard/menu.js";
+import { setHosts } from "/dashboard/nodes.js";
 import { strip } from "/dashboard/pages/alarms.js";
 import { badge, link } from "/dashboard/views.js";
 import { direction, language, LANGUAGES, speak, t } from "/dashboard/words.js";
@@ -55,8 +56,13 @@ function drawMenu() {
   );
 }
 
+// During a rolling update, the node that answers may not have this endpoint.
+const loadHosts = () => get("/hosts").catch(() => []);
+
 async function identify() {
-  Object.assign(caller, await get("/tokens/own"));
+  const [own, hosts] = await Promise.all([get("/tokens/own"), loadHosts()]);
+  Object.assign(caller, own);
+  setHosts(hosts);
   drawHealth();
 }
 
@@ -134,4 +140,5 @@ window.addEventListener("hashchange", () => {
 window.addEventListener("refresh", show);
 window.addEventListener("pagehide", () => pages[current].draw.leave?.());
 setInterval(drawHealth, STRIP_MILLIS);
+setInterval(() => caller.scope && loadHosts().then(setHosts), STRIP_MILLIS);
 show();

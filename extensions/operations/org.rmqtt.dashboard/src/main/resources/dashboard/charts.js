@@ -1,6 +1,7 @@
 // Charts by uPlot, with a line for each node.
 import { el, island } from "/dashboard/dom.js";
 import { number, time } from "/dashboard/format.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { t } from "/dashboard/words.js";
 
 const HEIGHT = 170;
@@ -56,7 +57,7 @@ function options(box, nodes, format) {
     series: [
       { label: t("Time"), value: (plot, at) => (at ? time(at * 1000).slice(11) : t("now")) },
       ...nodes.map((node, i) => ({
-        label: t("Node {0}", node),
+        label: t("Node {0}", nodeName(node)),
         stroke: COLOURS[i % COLOURS.length],
         width: 2,
         value: (plot, value, line, place) => text(place == null ? latest(plot.data?.[line] ?? []) : value),

@@ -10,11 +10,11 @@ import { deadLetters } from "/dashboard/pages/dead-letters.js";
 import { downloads } from "/dashboard/pages/downloads.js";
 import { history } from "/dashboard/pages/history.js";
 import { listeners } from "/dashboard/pages/listeners.js";
+import { manual, remedy } from "/dashboard/pages/manual.js";
 import { delayed, retained } from "/dashboard/pages/messages.js";
 import { overview } from "/dashboard/pages/overview.js";
 import { plugins } from "/dashboard/pages/plugins.js";
 import { queues } from "/dashboard/pages/queues.js";
-import { remedy } from "/dashboard/pages/remedy.js";
 import { rules } from "/dashboard/pages/rules.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
 import { audit, tokens } from "/dashboard/pages/tokens.js";
@@ -48,6 +48,7 @@ export const menu = [
     audit: page("Audit log", audit, "administer"),
     downloads: page("Downloads", downloads, "administer"),
   },
+  { manual: page("Manual", manual) },
 ];
 
 export const pages = Object.assign(

@@ -2,6 +2,7 @@
 import { withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { bytes, fromBase64, number, readable } from "/dashboard/format.js";
+import { nodeDetails, nodeName } from "/dashboard/nodes.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const SHORT = 90;
@@ -12,6 +13,7 @@ export const PAYLOAD_BYTES = 4096;
 export const link = (text, page, query, attributes) => el("a", { href: withQuery("#" + page, query), ...attributes }, text);
 export const short = (text) => (text.length > SHORT ? text.slice(0, SHORT) + "…" : text);
 export const clientLink = (id) => (id ? link(short(id), "client", { id }, { class: "id", title: id.length > TITLED && id }) : "-");
+export const nodeCell = (id) => el("div", { class: "node" }, nodeName(id), nodeDetails(id).map((part) => el("div", { class: "soft" }, part)));
 export const heading = (text, ...values) => el("h2", {}, t(text, ...values));
 export const note = (text, ...values) => el("p", { class: "soft" }, t(text, ...values));
 export const warning = (text) => el("p", { class: "notice" }, text);
@@ -24,7 +26,7 @@ export const yesOrNo = (isSo) => t(isSo ? "yes" : "no");
 const why = ({ error }) => ": " + short(fromServer(error));
 
 // The nodes that are missing in an answer.
-export const missing = (rows) => rows.filter((row) => row.error).map((row) => warning(t("No data from node {0}", row.node_id) + why(row)));
+export const missing = (rows) => rows.filter((row) => row.error).map((row) => warning(t("No data from node {0}", nodeName(row.node_id)) + why(row)));
 
 // A long text opens on demand.
 export const long = (text) => (text.length > SHORT ? el("details", {}, el("summary", {}, short(text)), el("pre", {}, text)) : text);

@@ -1,5 +1,6 @@
 // The languages. English is written where it is shown; {0}, {1} are filled in. Any other language is a file in lang/, loaded on demand.
 import { matcher } from "/dashboard/matcher.js";
+import { withNodeNames } from "/dashboard/nodes.js";
 
 const KEY = "rmqtt.language";
 export const LANGUAGES = {
@@ -37,4 +38,5 @@ const format = (text, values) => text.replace(/\{(\d)}/g, (all, place) => isolat
 export const t = (text, ...values) => format(Object.hasOwn(ui, text) ? ui[text] : text, values);
 
 // Translates an alarm, an error or a reason that the server has sent in English.
-export const fromServer = loaded ? matcher(server, format) : (text) => text;
+const translate = loaded ? matcher(server, format) : (text) => text;
+export const fromServer = (text) => translate(withNodeNames(text));

@@ -3,6 +3,7 @@ import { call, everywhere, get, may, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { ask, button, choice, field, form, search } from "/dashboard/forms.js";
 import { contains } from "/dashboard/network.js";
+import { nodeNames } from "/dashboard/nodes.js";
 import { inactiveNodes, startEverywhere } from "/dashboard/pages/plugins.js";
 import { clientLink, heading, more, note, short, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
@@ -58,7 +59,7 @@ export async function users(query) {
     field("password", "Password", { type: "password", required: true, autocomplete: "new-password" }),
   ];
   return [
-    inactive.length > 0 && note("{0} is not running on node {1}. Adding a user starts it.", PASSWORD_FILE, inactive.join(", ")),
+    inactive.length > 0 && note("{0} is not running on node {1}. Adding a user starts it.", PASSWORD_FILE, nodeNames(inactive)),
     byPart("users", query),
     table(["User", "Hash algorithm", ""], rows.map((row) => [row.username, row.algorithm, canChange && remove(row.username)])),
     more(rows.length >= LIMIT),

@@ -1,6 +1,7 @@
 // Is it well, what is being lost, and whose is it.
 import { get } from "/dashboard/api.js";
 import { duration, time } from "/dashboard/format.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { badge, clientLink, heading, keyed, link, missing, short, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -27,7 +28,7 @@ export async function alarms() {
   const [{ now, past, errors }, drops] = await Promise.all([get("/alarms"), get("/sessions/drops", { limit: 20 })]);
   const heads = ["Alarm", "Node", "Since", "Duration", ""];
   const help = (alarm) => link(t("What to do"), "remedy", { kind: alarm.kind });
-  const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), alarm.node_id, time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since), help(alarm)]);
+  const row = (alarm) => keyed(alarm.kind + alarm.since, [about(alarm), nodeName(alarm.node_id), time(alarm.since), duration((alarm.until ?? Date.now()) - alarm.since), help(alarm)]);
   const loser = (each) => [clientLink(each.clientid), each.total, Object.keys(each.reasons).map((reason) => t(reason)).join(", "), each.last_topic, time(each.ts)];
   return [
     missing(errors),

@@ -41,7 +41,7 @@ export function previewBox(settingsOf) {
 
   async function takeLive() {
     show([]);
-    const message = await nextMessage(settings().bridge["entries.0.local.topic_filter"] ?? "#", () => result.isConnected);
+    const message = await nextMessage([settings().bridge["entries.0.local.topic_filter"] ?? "#"].flat()[0], () => result.isConnected);
     const bytes = Uint8Array.from(atob(message.payload), (char) => char.charCodeAt(0));
     topic.control.value = message.topic;
     payload.control.value = new TextDecoder().decode(bytes);

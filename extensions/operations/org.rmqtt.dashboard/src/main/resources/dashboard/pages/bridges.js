@@ -3,7 +3,8 @@ import { call, everywhere, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { button, risky, tell } from "/dashboard/forms.js";
-import { addBridge } from "/dashboard/pages/add-bridge.js";
+import { nodeName } from "/dashboard/nodes.js";
+import { addBridge, editBridge, kindOf } from "/dashboard/pages/bridge-form.js";
 import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -13,16 +14,19 @@ function buttons(row) {
   const path = "/bridges/" + row.plugin + "/" + encodeURIComponent(row.name);
   const turn = row.state === "paused" ? "Resume" : "Pause";
   const question = t("Purge the queue of {0}? {1} queued messages will never be delivered.", row.name, number(row.queue_messages));
+  const deletion = t("Delete the bridge {0} on all nodes? {1} queued messages will not be delivered.", row.name, number(row.queue_messages));
   return actions(
+    may("administer") && Boolean(kindOf(row.plugin)) && button("Edit", () => editBridge(row, path)),
     button(turn, () => everywhere("PUT", path + "/" + turn.toLowerCase())),
     button("Test the connection", () => everywhere("PUT", path + "/test").then(() => tell(t("Connection test succeeded.")))),
     row.dead_letters > 0 && link(t("Dead letters"), "letters", { plugin: row.plugin, name: row.name }, { class: "button" }),
     may("administer") && row.queue_messages > 0 && risky("Purge the queue", question, () => call("DELETE", path + "/queue")),
+    may("administer") && risky("Delete", deletion, () => everywhere("DELETE", path)),
   );
 }
 
 function card(row) {
-  const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", node.node_id));
+  const nodes = row.nodes.filter((node) => node.state !== "standby").map((node) => t("Node {0}", nodeName(node.node_id)));
   const isOut = !row.plugin.includes("ingress") || row.sent + row.queue_messages > 0;
   const oldest = row.queue_messages ? duration(1000 * row.queue_age_seconds) : null;
   return el(

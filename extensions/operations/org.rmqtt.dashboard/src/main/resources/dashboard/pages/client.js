@@ -3,6 +3,7 @@ import { call, get, may, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { duration, number, time } from "/dashboard/format.js";
 import { ask, button, field, qos, risky } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { banFields, bansOf } from "/dashboard/pages/access.js";
 import { presence } from "/dashboard/pages/clients.js";
 import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "/dashboard/views.js";
@@ -37,7 +38,7 @@ const connection = (session) => ({
   State: presence(session),
   Since: session.connected ? session.connected_at : session.disconnected_at,
   ...(!session.connected && { Reason: fromServer(session.disconnected_reason) }),
-  Node: session.node_id,
+  Node: nodeName(session.node_id),
   Address: session.ip_address + ":" + session.port,
   Listener: session.listener,
   User: session.username,
@@ -88,7 +89,7 @@ export async function client({ id: clientid }) {
     heading("Subscriptions"),
     table(["Topic filter", "QoS", "Share group", ""], filters.map((row) => [row.text, row.qos, row.share, canSteer && end(row.text)])),
     heading("Recent errors"),
-    table(["Time", "Error", "Occurrences", "Node"], errors.items.map((row) => [time(row.ts), fromServer(row.text), row.times, row.node_id])),
+    table(["Time", "Error", "Occurrences", "Node"], errors.items.map((row) => [time(row.ts), fromServer(row.text), row.times, nodeName(row.node_id)])),
   ];
 }
 client.seconds = 3;

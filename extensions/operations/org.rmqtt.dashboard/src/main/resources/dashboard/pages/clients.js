@@ -3,6 +3,7 @@ import { get, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { bytes } from "/dashboard/format.js";
 import { choice, field, search } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { lacking } from "/dashboard/pages/plugins.js";
 import { badge, clientLink, link, list, missing, PAGE, pager, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
@@ -25,7 +26,7 @@ async function sessions(page, query) {
     each.ip_address,
     each.listener,
     each.connected ? each.connected_at : each.disconnected_at,
-    each.node_id,
+    nodeName(each.node_id),
     each.mqueue_len,
   ];
   return [

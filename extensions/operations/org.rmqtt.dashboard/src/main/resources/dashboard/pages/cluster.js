@@ -2,17 +2,18 @@
 import { call, everywhere, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { ask, button, field, risky } from "/dashboard/forms.js";
-import { actions, badge, heading, long, table } from "/dashboard/views.js";
+import { nodeName } from "/dashboard/nodes.js";
+import { actions, badge, heading, long, nodeCell, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 function buttons({ node_id, error, member, leader_id }, isRaft) {
-  const lead = () => ask(t("Transfer leadership to node {0}? Clients stay connected.", node_id), "Make leader", () => everywhere("PUT", "/cluster/leader", { node_id }));
+  const lead = () => ask(t("Transfer leadership to node {0}? Clients stay connected.", nodeName(node_id)), "Make leader", () => everywhere("PUT", "/cluster/leader", { node_id }));
   const drain = member ? "Drain node {0}? Its sessions migrate to other nodes, and it shuts down." : "Drain node {0}? Its clients are disconnected, and it shuts down.";
   const remove = () => everywhere("DELETE", "/cluster/nodes/" + node_id);
   return actions(
     member && leader_id !== node_id && button("Make leader", lead),
-    !error && risky("Drain", t(drain, node_id), () => call("PUT", `/nodes/${node_id}/drain`)),
-    error && isRaft && risky("Remove", t("Remove node {0}? It leaves the cluster membership and no longer counts toward the quorum.", node_id), remove),
+    !error && risky("Drain", t(drain, nodeName(node_id)), () => call("PUT", `/nodes/${node_id}/drain`)),
+    error && isRaft && risky("Remove", t("Remove node {0}? It leaves the cluster membership and no longer counts toward the quorum.", nodeName(node_id)), remove),
   );
 }
 
@@ -27,19 +28,18 @@ function add() {
 }
 
 function streams(rows) {
-  const each = rows.flatMap((row) =>
-    (row.streams ?? []).map(({ node_id, to, from }) => [
-      `${row.node_id} → ${node_id}`,
-      ...[to.lanes, to.blocked, to.frames, to.messages, to.waiting, to.bytes, to.silent_ms, from.lanes, from.frames, from.messages],
-    ]),
-  );
+  const all = rows.flatMap((row) => (row.streams ?? []).map((stream) => ({ own: row.node_id, ...stream })));
+  const pair = (sender, receiver) => el("span", { class: "node" }, `${nodeName(sender)} → ${nodeName(receiver)}`);
+  const outbound = ({ own, node_id, to }) => [pair(own, node_id), to.lanes, to.blocked, to.frames, to.messages, to.waiting, to.bytes, to.silent_ms];
+  const inbound = ({ own, node_id, from }) => [pair(node_id, own), from.lanes, from.frames, from.messages];
   const out = ["Outbound lanes", "Blocked", "Frames in flight", "Messages in flight", "Unsent messages", "Bytes", "Unacknowledged for (ms)"];
-  return each.length > 0 && [heading("Streams between nodes"), table(["Nodes", ...out, "Inbound lanes", "Queued frames", "Pending acknowledgements"], each)];
+  const into = ["Inbound lanes", "Queued frames", "Pending acknowledgements"];
+  return all.length > 0 && [heading("Streams between nodes"), table(["Nodes", ...out], all.map(outbound)), table(["Nodes", ...into], all.map(inbound))];
 }
 
 function figures(rows) {
   const names = [...new Set(rows.flatMap((row) => Object.keys(row.figures)))];
-  const all = table(["Metric", ...rows.map((row) => t("Node {0}", row.node_id))], names.map((name) => [name, ...rows.map((row) => row.figures[name])]));
+  const all = table(["Metric", ...rows.map((row) => t("Node {0}", nodeName(row.node_id)))], names.map((name) => [name, ...rows.map((row) => row.figures[name])]));
   return names.length > 0 && el("details", {}, el("summary", {}, t("Raft log metrics")), all);
 }
 
@@ -56,7 +56,7 @@ export async function cluster() {
     return [badge(row.log_reason ? "amber" : "good", t(role)), row.log_state + " " + fromServer(row.log_reason), ...place];
   };
   return [
-    table(["Node", "State", "Raft log", "Applied index", "Lag", "Digest", ""], rows.map((row) => [String(row.node_id), ...cells(row), may("administer") && buttons(row, isRaft)])),
+    table(["Node", "State", "Raft log", "Applied index", "Lag", "Digest", ""], rows.map((row) => [nodeCell(row.node_id), ...cells(row), may("administer") && buttons(row, isRaft)])),
     isRaft && may("administer") && actions(button("Add a node", add)),
     streams(known),
     figures(known),

@@ -2,6 +2,7 @@
 import { caller, get } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { choice, field, search } from "/dashboard/forms.js";
+import { nodeOptions } from "/dashboard/nodes.js";
 import { keyed, long, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
@@ -21,7 +22,7 @@ export async function configuration(query) {
       each.overrides.map((other) => [shown(other), source(other)]),
     ]);
   return [
-    search("configuration", query, [choice("node", "Node", nodes.map((each) => String(each.node)), node), field("key", "Key", { value: query.key })]),
+    search("configuration", query, [choice("node", "Node", nodeOptions(nodes.map((each) => each.node)), node), field("key", "Key", { value: query.key })]),
     table(["File", "Key", "Value", "Source", "Overrides"], settings.filter(matches).map(row)),
   ];
 }

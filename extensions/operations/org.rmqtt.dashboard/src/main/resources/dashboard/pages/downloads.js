@@ -2,10 +2,11 @@
 import { call, caller } from "/dashboard/api.js";
 import { download } from "/dashboard/dom.js";
 import { button } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { actions, group, note } from "/dashboard/views.js";
 
 const offer = (title, text, path, name) =>
-  group(title, note(text, caller.node_id), actions(button("Download", async () => download(name, await call("POST", path)))));
+  group(title, note(text, nodeName(caller.node_id)), actions(button("Download", async () => download(name, await call("POST", path)))));
 
 export const downloads = () => [
   offer(

@@ -3,6 +3,7 @@ import { call, caller, get, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { bytes } from "/dashboard/format.js";
 import { ask, button, field, risky } from "/dashboard/forms.js";
+import { nodeName, nodeNames } from "/dashboard/nodes.js";
 import { actions, heading, missing, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -12,7 +13,7 @@ const named = (jar) => `${jar.version} (${jar.sha256.slice(0, HASH_CHARS)})`;
 
 async function change(method, path, file) {
   const { errors } = await call(method, path, file);
-  if (errors.length) throw new Error(errors.map((row) => t("Node {0}", row.node_id) + ": " + fromServer(row.error)).join("\n"));
+  if (errors.length) throw new Error(errors.map((row) => t("Node {0}", nodeName(row.node_id)) + ": " + fromServer(row.error)).join("\n"));
 }
 
 function upload(limit) {
@@ -48,8 +49,8 @@ export async function jars() {
   return [
     heading("Deployed jars"),
     missing(errors),
-    [...refusals].map(([why, some]) => el("p", { class: "soft" }, t("Node {0}", some.map((node) => node.node_id).join(", ")) + ": " + fromServer(why))),
+    [...refusals].map(([why, some]) => el("p", { class: "soft" }, t("Node {0}", nodeNames(some.map((node) => node.node_id))) + ": " + fromServer(why))),
     isOpen && actions(button("Upload a jar", () => upload(Math.min(...nodes.map((node) => node.max_bytes))), "main")),
-    bundles.length > 0 && table(["Bundle", ...nodes.map((node) => t("Node {0}", node.node_id)), "Previous version", ""], bundles.map(line)),
+    bundles.length > 0 && table(["Bundle", ...nodes.map((node) => t("Node {0}", nodeName(node.node_id))), "Previous version", ""], bundles.map(line)),
   ];
 }

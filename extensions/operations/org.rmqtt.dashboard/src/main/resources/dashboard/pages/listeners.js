@@ -1,7 +1,10 @@
 // Where clients connect.
-import { get } from "/dashboard/api.js";
+import { get, may } from "/dashboard/api.js";
 import { time } from "/dashboard/format.js";
-import { badge, missing, table, warning } from "/dashboard/views.js";
+import { button } from "/dashboard/forms.js";
+import { nodeName, nodeNames } from "/dashboard/nodes.js";
+import { addListener, editListener } from "/dashboard/pages/listener-form.js";
+import { actions, badge, missing, table, warning } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 const flat = (rows) => rows.flatMap((row) => (row.listeners ?? []).map((listener) => ({ node: row.node_id, ...listener })));
@@ -9,17 +12,28 @@ const flat = (rows) => rows.flatMap((row) => (row.listeners ?? []).map((listener
 // The listeners at which anybody may publish, from the rows of /listeners.
 export const openDoors = (rows) =>
   [...Map.groupBy(flat(rows).filter((each) => each.warning), (each) => each.warning)].map(([text, some]) =>
-    warning(t("Node {0}", some.map((each) => each.node).join(", ")) + ": " + fromServer(text)),
+    warning(t("Node {0}", nodeNames(some.map((each) => each.node))) + ": " + fromServer(text)),
   );
 
 export async function listeners() {
   const rows = await get("/listeners");
   const state = (each) => (each.trouble ? badge("bad", fromServer(each.trouble)) : each.address ? badge("good", t("listening")) : badge("soft", t("disabled")));
-  const row = (each) => [each.name, each.node, state(each), each.address, each.certificate_until && time(each.certificate_until), each.connections, each.accepted, each.refused];
+  const row = (each) => [
+    each.name,
+    nodeName(each.node),
+    state(each),
+    each.address,
+    each.certificate_until && time(each.certificate_until),
+    each.connections,
+    each.accepted,
+    each.refused,
+    may("administer") && button("Edit", () => editListener(rows, each)),
+  ];
   return [
     missing(rows),
     openDoors(rows),
-    table(["Listener", "Node", "State", "Address", "Certificate expiry", "Connections", "Accepted", "Refused"], flat(rows).map(row)),
+    may("administer") && actions(button("Add a listener", () => addListener(rows), "main")),
+    table(["Listener", "Node", "State", "Address", "Certificate expiry", "Connections", "Accepted", "Refused", ""], flat(rows).map(row)),
   ];
 }
 listeners.seconds = 5;

@@ -4,13 +4,18 @@ import { el } from "/dashboard/dom.js";
 import { duration, time } from "/dashboard/format.js";
 import { field, risky, search } from "/dashboard/forms.js";
 import { publishButton } from "/dashboard/message.js";
-import { clientLink, excerpt, missing, more, PAGE, pager, PAYLOAD_BYTES, short, table } from "/dashboard/views.js";
+import { nodeName } from "/dashboard/nodes.js";
+import { clientLink, excerpt, link, missing, more, PAGE, pager, PAYLOAD_BYTES, short, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
+
+// # matches no topic that begins with $.
+const OF_TENANTS = "$tenant/#";
 
 const byFilter = (page, query) => search(page, query, field("filter", "Topic filter", { value: query.filter, placeholder: "#" }));
 
 export async function retained(query) {
   const found = await get("/retains", { topic_filter: query.filter, offset: query.offset, limit: PAGE, max_payload: PAYLOAD_BYTES });
+  const hasTenants = !query.filter && (await get("/retains", { topic_filter: OF_TENANTS, limit: 1, max_payload: 1 })).items.length > 0;
   const remove = (topic) =>
     risky("Remove", t("Remove the retained message of {0}? Subscribers are not notified.", short(topic)), () => call("DELETE", withQuery("/retains", { topic })));
   const row = (item) => [
@@ -23,6 +28,7 @@ export async function retained(query) {
   ];
   return [
     el("div", { class: "subject" }, byFilter("retained", query), publishButton(true)),
+    hasTenants && el("p", {}, link(t("Show the messages of tenants"), "retained", { filter: OF_TENANTS })),
     pager("retained", query, found.items.length, found.has_more),
     table(["Topic", "Payload", "QoS", "From client", "Expires in", ""], found.items.map(row)),
   ];
@@ -30,7 +36,7 @@ export async function retained(query) {
 
 export async function delayed(query) {
   const { items, total, errors } = await get("/delayed", { topic_filter: query.filter });
-  const row = ({ due, message, node_id }) => [message.topic, excerpt(message), time(due), clientLink(message.from), message.qos, node_id];
+  const row = ({ due, message, node_id }) => [message.topic, excerpt(message), time(due), clientLink(message.from), message.qos, nodeName(node_id)];
   return [
     byFilter("delayed", query),
     missing(errors),

@@ -4,7 +4,7 @@ import { chart, rate } from "/dashboard/charts.js";
 import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { openDoors } from "/dashboard/pages/listeners.js";
-import { actions, badge, heading, link, list, table } from "/dashboard/views.js";
+import { actions, badge, heading, link, list, nodeCell, table } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
 const RANGES = [
@@ -16,9 +16,9 @@ const RANGES = [
 const dropped = (sample) => Object.entries(sample).reduce((all, [name, count]) => all + (name.startsWith("messages.dropped.") ? count : 0), 0);
 
 function machine(id, node) {
-  if (!node) return [id, badge("bad", t("unreachable"))];
+  if (!node) return [nodeCell(id), badge("bad", t("unreachable"))];
   const heap = t("{0} of {1}", bytes(node.heap_used), bytes(node.heap_max));
-  return [id, badge("good", t("running")), node.version, node.boottime, node.connections, node.load1, heap, bytes(node.memory_free), bytes(node.disk_free)];
+  return [nodeCell(id), badge("good", t("running")), node.version, node.boottime, node.connections, node.load1, heap, bytes(node.memory_free), bytes(node.disk_free)];
 }
 
 export async function overview(query) {

@@ -2,6 +2,7 @@
 import { everywhere, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { ask, button } from "/dashboard/forms.js";
+import { nodeName, nodeNames } from "/dashboard/nodes.js";
 import { jars } from "/dashboard/pages/jars.js";
 import { change, configure, nodeChoice } from "/dashboard/pages/settings.js";
 import { actions, badge, long, missing, table, warning } from "/dashboard/views.js";
@@ -18,7 +19,7 @@ export const inactiveNodes = async (name) =>
 // A line about the nodes on which a plug-in does not run.
 export async function lacking(name) {
   const nodes = await inactiveNodes(name);
-  return nodes.length > 0 && warning(t("{0} is not running on node {1}. Add it to plugins.default_startups.", name, nodes.join(", ")));
+  return nodes.length > 0 && warning(t("{0} is not running on node {1}. Add it to plugins.default_startups.", name, nodeNames(nodes)));
 }
 
 // Starts a plug-in unless it runs on all nodes.
@@ -56,7 +57,7 @@ export async function plugins() {
   const byName = [...Map.groupBy(all, (plugin) => plugin.name)].sort((a, b) => isInUse(b) - isInUse(a));
   return [
     missing(rows.map((row) => ({ node_id: row.node, error: !Array.isArray(row.plugins) && row.plugins }))),
-    table(["Plug-in", ...rows.map((row) => t("Node {0}", row.node)), "Version", ""], byName.map(line)),
+    table(["Plug-in", ...rows.map((row) => t("Node {0}", nodeName(row.node))), "Version", ""], byName.map(line)),
     deployed,
   ];
 }

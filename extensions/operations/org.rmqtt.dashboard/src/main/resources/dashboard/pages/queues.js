@@ -3,6 +3,7 @@ import { call, get, may } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { bytes, duration, number } from "/dashboard/format.js";
 import { risky } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { actions, badge, link, list, loss, note } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
@@ -23,7 +24,7 @@ function configured(row) {
   const problem = !isDispatched ? t("no dispatching node") : row.full && t("queue full");
   return [
     el("h2", {}, row.name, " ", problem && badge("bad", problem)),
-    el("p", { class: "soft" }, el("bdi", {}, row.topic_filter), isDispatched && " · " + t("Node {0}", row.dispatching_node)),
+    el("p", { class: "soft" }, el("bdi", {}, row.topic_filter), isDispatched && " · " + t("Node {0}", nodeName(row.dispatching_node))),
     list("figures", {
       "Queued messages": isDispatched ? row.messages : null,
       Bytes: isDispatched ? bytes(row.bytes) : null,

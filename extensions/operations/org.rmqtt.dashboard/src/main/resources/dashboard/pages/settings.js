@@ -2,9 +2,10 @@
 import { call, caller, everywhere, get } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { area, ask, choice, field, flag } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { fromServer, t } from "/dashboard/words.js";
 
-export const nodeChoice = (nodes, isCluster) => isCluster && choice(":node", "On node", [["", "All nodes"], ...nodes]);
+export const nodeChoice = (nodes, isCluster) => isCluster && choice(":node", "On node", [["", "All nodes"], ...nodeOptions(nodes)]);
 
 // Changes a plug-in on the chosen node, or on all.
 export function change(entered, nodes, isCluster, path, body) {
@@ -20,7 +21,7 @@ function undescribed(key, value) {
 export function control({ key, name, type, secret, options, text }) {
   if (secret) return field(key, name, { value: text, type: "password", autocomplete: "new-password" });
   if (type === "flag") return flag(key, name, text === "true");
-  if (type === "list") return area(key, name, text, 3);
+  if (type === "list" || text.includes("\n")) return area(key, name, text, 3);
   if (options.length) return choice(key, name, [...new Set([text, ...options])], text);
   return field(key, name, { value: text, ...(type === "number" && { type, step: "any", required: text !== "" }) });
 }
@@ -39,14 +40,26 @@ export function changes(settings, entered) {
   return changed;
 }
 
+// Adds the keys that have a value but no description, and gives each key the text of its field.
+export function withValues(described, values) {
+  const others = Object.keys(values).filter((key) => !described.some((each) => each.key === key));
+  return [...described, ...others.map((key) => undescribed(key, values[key]))].map((each) => ({ ...each, text: [values[each.key] ?? each.defaults].flat().join("\n") }));
+}
+
+// As changes, but a field that was emptied removes its key.
+export const edits = (settings, entered) => Object.fromEntries(Object.entries(changes(settings, entered)).map(([key, value]) => [key, entered[key] === "" ? null : value]));
+
+export function folded(title, settings, ...more) {
+  const entry = (each) => el("div", { class: "stack" }, control(each), hint(each));
+  return el("details", {}, el("summary", {}, t(title)), el("div", { class: "fields" }, settings.map(entry)), more);
+}
+
 export async function configure(plugin, nodes, isCluster) {
   const from = nodes.includes(caller.node_id) ? caller.node_id : nodes[0];
   const [described, values] = await Promise.all(["settings", "config"].map((part) => get(`/plugins/${from}/${plugin}/${part}`)));
-  const others = Object.keys(values).filter((key) => !described.some((each) => each.key === key));
-  const settings = [...described, ...others.map((key) => undescribed(key, values[key]))];
-  settings.forEach((each) => (each.text = [values[each.key] ?? each.defaults].flat().join("\n")));
+  const settings = withValues(described, values);
   const save = (entered) => change(entered, nodes, isCluster, `${plugin}/config`, changes(settings, entered));
-  ask(t("Configuration of {0} on node {1}. Changes are written to its configuration file.", plugin, from), "Save", save, [
+  ask(t("Configuration of {0} on node {1}. Changes are written to its configuration file.", plugin, nodeName(from)), "Save", save, [
     nodeChoice(nodes, isCluster),
     settings.map((each) => [control(each), hint(each)]),
     el("details", { open: !settings.length }, el("summary", {}, t("Another key")), field(":key", "Key"), field(":value", "Value")),

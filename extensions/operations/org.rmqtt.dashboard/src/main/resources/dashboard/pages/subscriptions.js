@@ -1,6 +1,7 @@
 // Who has subscribed to what, and on which nodes.
 import { get } from "/dashboard/api.js";
 import { field, search } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { clientLink, heading, more, table } from "/dashboard/views.js";
 
 const LIMIT = 200;
@@ -12,10 +13,10 @@ export async function subscriptions(query) {
   ]);
   return [
     search("subscriptions", query, field("topic", "Filters that match this topic", { value: query.topic })),
-    table(["Topic filter", "Client", "Node", "QoS", "Share group"], rows.map((row) => [row.topic, clientLink(row.clientid), row.node_id, row.qos, row.share])),
+    table(["Topic filter", "Client", "Node", "QoS", "Share group"], rows.map((row) => [row.topic, clientLink(row.clientid), nodeName(row.node_id), row.qos, row.share])),
     more(rows.length >= LIMIT),
     heading("Routes"),
-    table(["Topic filter", "Node"], routes.map((row) => [row.topic, row.node_id])),
+    table(["Topic filter", "Node"], routes.map((row) => [row.topic, nodeName(row.node_id)])),
     more(routes.length >= LIMIT),
   ];
 }

@@ -3,6 +3,7 @@ import { call, caller, get, withQuery } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { time } from "/dashboard/format.js";
 import { choice, field, form, risky, search, tell } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { badge, heading, missing, PAGE, pager, table, warning } from "/dashboard/views.js";
 import { t } from "/dashboard/words.js";
 
@@ -34,7 +35,7 @@ export async function audit(query) {
   const { items, errors } = await get("/audit", { limit: 1000 });
   const found = items.filter((each) => [each.token, each.address, each.request, each.about].join(" ").includes(query.part ?? ""));
   const rest = found.slice(query.offset);
-  const row = (each) => [time(each.ts), each.token || null, each.address, each.node_id, each.request, each.about, badge(each.status < 300 ? "good" : "bad", each.status)];
+  const row = (each) => [time(each.ts), each.token || null, each.address, nodeName(each.node_id), each.request, each.about, badge(each.status < 300 ? "good" : "bad", each.status)];
   return [
     search("audit", query, field("part", "Contains", { value: query.part })),
     missing(errors),

@@ -4,6 +4,7 @@ import { el } from "/dashboard/dom.js";
 import { bytes } from "/dashboard/format.js";
 import { button, field, form, qos } from "/dashboard/forms.js";
 import { knownTopics, publishButton, suggestions } from "/dashboard/message.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { verdict } from "/dashboard/pages/rules.js";
 import { Tracer } from "/dashboard/tracer.js";
 import { actions, badge, clientLink, heading, link, more, note, PAGE, short, table } from "/dashboard/views.js";
@@ -29,7 +30,7 @@ function fate({ clientid, session, share, qos: level }) {
 
 function explanation({ asked, topic, access, receivers, has_more }) {
   const name = (id) => (FEED.test(id) ? link(id.replace(FEED, ""), "client", { id }) : clientLink(id));
-  const rows = receivers.map((each) => [name(each.clientid), each.filter, each.node_id, each.qos, fate(each)]);
+  const rows = receivers.map((each) => [name(each.clientid), each.filter, nodeName(each.node_id), each.qos, fate(each)]);
   return [
     topic !== asked && el("p", {}, t("The topic is rewritten to {0}.", topic)),
     el("p", {}, verdict(access)),

@@ -2,6 +2,7 @@
 import { download } from "/dashboard/dom.js";
 import { clock, number } from "/dashboard/format.js";
 import { button, field, form } from "/dashboard/forms.js";
+import { nodeName } from "/dashboard/nodes.js";
 import { Tracer } from "/dashboard/tracer.js";
 import { actions, badge, clientLink, excerpt, keyed, note, table } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
@@ -12,7 +13,7 @@ const tracer = new Tracer();
 function row(event) {
   const words = event.event.replace(/\B[A-Z]/g, (letter) => " " + letter.toLowerCase());
   const what = /Dropped|Refused|Denied/.test(event.event) ? badge("bad", words) : words;
-  return keyed(event.number, [clock(event.ts), event.node_id, what, clientLink(event.clientid), event.topic, fromServer(event.detail), event.message ? excerpt(event.message) : ""]);
+  return keyed(event.number, [clock(event.ts), nodeName(event.node_id), what, clientLink(event.clientid), event.topic, fromServer(event.detail), event.message ? excerpt(event.message) : ""]);
 }
 
 export async function trace(query) {

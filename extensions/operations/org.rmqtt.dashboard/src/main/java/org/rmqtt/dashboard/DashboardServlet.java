@@ -14,9 +14,10 @@ import java.util.regex.Pattern;
 final class DashboardServlet extends HttpServlet {
     private static final long serialVersionUID = 1L;
 
-    private static final Map<String, String> TYPES =
-            Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "md", "text/markdown");
-    private static final Pattern NAME = Pattern.compile("(?:lib/|pages/|lang/)?[A-Za-z][\\w.-]*\\.(html|css|js|md)");
+    private static final Map<String, String> TYPES = Map.of(
+            "html", "text/html", "css", "text/css", "js", "text/javascript", "md", "text/markdown", "png", "image/png");
+    private static final Pattern NAME = Pattern.compile(
+            "(?:lib/|pages/|lang/|manual/(?:[a-z-]+/){0,3})?[A-Za-z0-9][\\w.-]*\\.(html|css|js|md|png)");
 
     @Override
     protected void doGet(HttpServletRequest request, HttpServletResponse response) throws IOException {

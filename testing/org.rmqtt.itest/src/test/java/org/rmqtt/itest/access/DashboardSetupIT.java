@@ -19,6 +19,7 @@ import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.test.support.Await;
 
 /** Adding bridges, rules and users in the dashboard, and its translation of server messages, in a real browser. */
 @Tag("long")
@@ -112,7 +113,85 @@ class DashboardSetupIT {
             assertThat(new Api(broker).get("/plugins/1/" + BRIDGE + "/config").text())
                     .contains("\"bridges.1.queue.max_messages\"")
                     .doesNotContain("\"bridges.0.queue.max_messages\"");
+            editTheSecondBridgeAndDeleteTheFirst();
+            Await.until("the edited bridge forwards", () -> here.publish("moved/level", 1, "edited") == 0);
+            assertThat(there.take().text()).isEqualTo("edited");
         }
+    }
+
+    private static void editTheSecondBridgeAndDeleteTheFirst() throws Exception {
+        Api api = new Api(broker);
+        assertThat(api.call("PUT", "/bridges/" + BRIDGE + "/second", "{\"username\": \"u\", \"password\": \"hidden\"}")
+                        .status())
+                .isEqualTo(200);
+        browser.click("//article[contains(h2,'first')]" + button("Delete"))
+                .click("//dialog" + button("Delete"))
+                .await(NO_DIALOG + " && document.querySelectorAll('article').length === 1")
+                .click(button("Edit"))
+                .await("document.querySelector('[name$=topic_filter]')?.value === 'second/#'")
+                .type(input("entries.0.local.topic_filter"), "moved/#")
+                .click("//dialog" + button("Test the connection"))
+                .awaitText("Connection test succeeded.")
+                .picture("edit-bridge")
+                .click("//summary[.='Advanced']")
+                .picture("edit-bridge-advanced");
+        assertThat(browser.text().lines()).doesNotContain("a string");
+        browser.type(input("queue.max_messages"), Browser.ENTER).await(NO_DIALOG);
+        assertThat(api.get("/plugins/1/" + BRIDGE + "/config").text())
+                .contains("bridges.1.password", "moved/#")
+                .doesNotContain("bridges.0.", "max_messages");
+    }
+
+    @Test
+    void aListenerIsAddedEditedAndDisabled() throws Exception {
+        int port = BrokerProcess.freePort();
+        String edit = "//tr[contains(.,'tcp.plant')]" + button("Edit");
+        go("listeners")
+                .click(button("Add a listener"))
+                .type(input(":name"), "plant")
+                .type(input("addr"), "127.0.0.1:" + broker.port() + Browser.ENTER)
+                .awaitText("Address already in use")
+                .click("//dialog//option[.='tls']")
+                .type(input("addr"), "127.0.0.1:" + port + Browser.ENTER)
+                .awaitText("missing key cert")
+                .picture("add-listener")
+                .click("//dialog//option[.='tcp']")
+                .click(button("Save"))
+                .await(NO_DIALOG)
+                .awaitText("127.0.0.1:" + port);
+        assertThat(code(port, Peer.of(5, "anonymous"))).isNotZero();
+        assertThat(Files.readString(broker.config())).contains("listener.tcp.plant.message_expiry_interval = \"0\"");
+
+        browser.click(edit)
+                .click(input("allow_anonymous"))
+                .click(button("Save"))
+                .await(NO_DIALOG);
+        Await.until("anonymous clients are accepted", () -> code(port, Peer.of(5, "anonymous")) == 0);
+        browser.click(edit).click(input("enable")).click(button("Save")).awaitText("disabled");
+    }
+
+    @Test
+    void theManualIsServedWithItsLinksAndImages() throws Exception {
+        go("manual")
+                .click("//main//a[.='A ten-minute tour']")
+                .awaitText("$ bin/rmqttd")
+                .await("document.querySelector('main img').naturalWidth > 0")
+                .picture("manual");
+    }
+
+    @Test
+    void aNodeIsNamedByItsHostOrElseByItsAddress() throws Exception {
+        assertThat(browser.evaluate(
+                                """
+        import('/dashboard/nodes.js').then(nodes => {
+          nodes.setHosts([
+            {node_id: 100000001, host_name: 'alpha', address: '10.0.0.1:5363'},
+            {node_id: 100000002, host_name: 'twin', address: '10.0.0.2:5363'},
+            {node_id: 100000003, host_name: 'twin', address: '10.0.0.3:5363'}]);
+          return nodes.withNodeNames('node 100000001, node 100000002, node 100000009');
+        })""")
+                        .getAsString())
+                .isEqualTo("node alpha, node 10.0.0.2, node 100000009");
     }
 
     @Test

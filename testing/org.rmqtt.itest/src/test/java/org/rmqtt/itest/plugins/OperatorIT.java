@@ -224,12 +224,12 @@ class OperatorIT {
                 .type(input("raft_addr"), "127.0.0.1:" + BrokerProcess.freePort() + Browser.ENTER)
                 .await("!document.querySelector('dialog')")
                 .awaitText("The node is configured");
-        browser.click("//tr[td[1]='4']//button[.='Remove']")
+        browser.click("//tr[td[1]/div/text()='4']//button[.='Remove']")
                 .click("//dialog//button[.='Remove']")
                 .await(
                         "!document.querySelector('dialog') && !document.body.innerText.includes('The node is configured')");
         connect(Peer.of(4, "moves").notClean(), 2).subscribe("$share/g/jobs", 1);
-        browser.click("//tr[td[1]='2']//button[.='Drain']")
+        browser.click("//tr[td[1]/div/text()='2']//button[.='Drain']")
                 .awaitText("Drain node 2? Its sessions migrate to other nodes, and it shuts down.")
                 .click("//dialog//button[.='Drain']");
         assertThat(nodes.node(2).awaitExit()).isZero();

@@ -1,0 +1,58 @@
+// The dialog that adds or edits a listener, on one node or on all.
+import { call, get } from "/dashboard/api.js";
+import { el } from "/dashboard/dom.js";
+import { ask, choice, field } from "/dashboard/forms.js";
+import { nodeName, nodeNames } from "/dashboard/nodes.js";
+import { control, edits, folded, nodeChoice, withValues } from "/dashboard/pages/settings.js";
+import { t } from "/dashboard/words.js";
+
+const KINDS = ["tcp", "tls", "ws", "wss", "quic"];
+const MAIN = { addr: "Address", allow_anonymous: "Allow clients without a user name", enable: "Enabled" };
+const FILES = { cert: "Certificate file", key: "Key file" };
+
+// The limits are those of the shipped rmqtt.toml; with the defaults of their keys, queued messages would expire after five minutes.
+const PRESETS = { addr: "", enable: true, allow_anonymous: false, max_inflight: 64, max_mqueue_len: 100000, message_expiry_interval: "0" };
+
+const pathOf = (node, name) => `/nodes/${node}/listeners/${encodeURIComponent(name)}`;
+const isPlain = (kind) => ["tcp", "ws"].includes(kind);
+
+async function fieldsOf(kind, values) {
+  const settings = withValues(await get("/listeners/settings"), values);
+  const labelled = (labels) => Object.entries(labels).map(([key, name]) => control({ ...settings.find((each) => each.key === key), name }));
+  const [address, ...flags] = labelled(MAIN);
+  Object.assign(address.control, { required: true, placeholder: "0.0.0.0:1884" });
+  const files = el("div", { hidden: isPlain(kind) }, el("div", { class: "stack" }, labelled(FILES)));
+  return { settings, files, elements: [address, files, flags, folded("Advanced", settings.filter(({ key }) => !(key in MAIN || key in FILES)))] };
+}
+
+async function save(nodes, name, keys) {
+  const results = await Promise.allSettled(nodes.map((node) => call("PUT", pathOf(node, name), keys)));
+  const outcome = ({ reason }, i) => `${t("Node {0}", nodeName(nodes[i]))}: ${reason?.message ?? t("Saved.")}`;
+  if (results.some(({ reason }) => reason)) throw new Error(results.map(outcome).join("\n"));
+}
+
+const chosen = (rows, entered) => rows.filter((row) => !entered[":node"] || entered[":node"] === String(row.node_id));
+const ids = (rows) => rows.map((row) => row.node_id);
+const has = (row, name) => row.listeners?.some((each) => each.name === name);
+
+// Both take the rows of /listeners.
+export async function addListener(rows) {
+  const { settings, files, elements } = await fieldsOf(KINDS[0], PRESETS);
+  const kind = choice(":kind", "Kind", KINDS);
+  kind.control.onchange = ({ target }) => void (files.hidden = isPlain(target.value));
+  function add(entered) {
+    const name = `${entered[":kind"]}.${entered[":name"].trim()}`;
+    const taken = chosen(rows, entered).filter((row) => has(row, name));
+    if (taken.length) throw new Error(t("{0} already exists on node {1}.", name, nodeNames(ids(taken))));
+    return save(ids(chosen(rows, entered)), name, { ...PRESETS, ...edits(settings, entered) });
+  }
+  ask(t("Add a listener"), "Save", add, [nodeChoice(ids(rows), rows.length > 1), kind, field(":name", "Name", { required: true, placeholder: "internal" }), elements]);
+}
+
+export async function editListener(rows, { node, name, kind }) {
+  const { settings, elements } = await fieldsOf(kind, await get(pathOf(node, name)));
+  const owners = rows.filter((row) => row.error || has(row, name));
+  const where = nodeChoice(ids(owners), owners.length > 1);
+  if (where) where.control.value = node;
+  ask(t("Edit {0}", name), "Save", (entered) => save(ids(chosen(owners, entered)), name, edits(settings, entered)), [where, elements]);
+}
