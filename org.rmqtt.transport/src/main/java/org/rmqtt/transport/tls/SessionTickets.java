@@ -1,6 +1,6 @@
 package org.rmqtt.transport.tls;
 
-import io.netty.handler.ssl.OpenSslSessionContext;
+import io.netty.handler.ssl.OpenSslServerSessionContext;
 import io.netty.handler.ssl.OpenSslSessionTicketKey;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
@@ -27,6 +27,9 @@ final class SessionTickets {
     /** Of each of the three parts of a key. */
     private static final int PART = 16;
 
+    /** A ticket is valid only under this value, which earlier releases use too. */
+    private static final String ID_CONTEXT = "netty";
+
     private SessionTickets() {}
 
     /**
@@ -37,12 +40,14 @@ final class SessionTickets {
      */
     static void share(SslContext context, Path file, List<X509Certificate> trusted) {
         byte[] secret = read(file);
-        if (!(context.sessionContext() instanceof OpenSslSessionContext sessions)) {
+        if (!(context.sessionContext() instanceof OpenSslServerSessionContext sessions)) {
             LOG.warn(
                     "Ignoring ticket_secret_file {}: this listener uses the JDK's TLS provider, which cannot share session ticket keys",
                     file);
             return;
         }
+        // Netty's default depends on the listener's certificate, and nodes may have different ones
+        sessions.setSessionIdContext(ID_CONTEXT.getBytes(StandardCharsets.US_ASCII));
         byte[] key = derive(secret, trusted);
         sessions.setTicketKeys(new OpenSslSessionTicketKey(
                 Arrays.copyOfRange(key, 0, PART),
