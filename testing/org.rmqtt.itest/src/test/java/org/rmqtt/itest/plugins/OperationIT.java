@@ -171,6 +171,8 @@ class OperationIT {
                             .filter(file -> file.getName().startsWith("dashboard/"))
                             // at most one language is loaded
                             .filter(file -> !file.getName().startsWith("dashboard/lang/"))
+                            // the manual is loaded page by page
+                            .filter(file -> !file.getName().startsWith("dashboard/manual/"))
                             .mapToLong(ZipEntry::getSize)
                             .sum())
                     .isBetween(150_000L, 300_000L);
