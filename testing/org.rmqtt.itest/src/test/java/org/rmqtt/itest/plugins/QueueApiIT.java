@@ -1,5 +1,6 @@
 package org.rmqtt.itest.plugins;
 
+import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
@@ -48,10 +49,13 @@ class QueueApiIT {
     }
 
     private void fillAndPurge(Peer publisher) throws Exception {
-        until("the queue rejects", () -> publisher.publish("watched/a", 1, "filler") == 0x97);
+        AtomicLong published = new AtomicLong();
+        until("the queue rejects", () -> publisher.publish("watched/a", 1, "n" + published.incrementAndGet()) == 0x97);
         awaitAlarms("queue watched is full and rejects publishers");
-        long depth = api.get(QUEUE).object().get("messages").getAsLong();
+        long depth = published.get() - 1;
         assertThat(depth).isGreaterThanOrEqualTo(3);
+        // the metric is a sample, which may be older than the alarm
+        awaitMetric("messages", depth);
         assertThat(api.get("/metrics/prometheus").text())
                 .contains(
                         "rmqtt_queue_messages{node=\"1\",queue=\"watched\"} " + depth,
