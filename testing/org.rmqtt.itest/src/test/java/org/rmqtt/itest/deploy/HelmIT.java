@@ -34,6 +34,9 @@ class HelmIT {
     private static final Path CHART = BrokerProcess.root().resolve("run/helm/rmqtt");
     private static final String SERVICE = "rmqtt-nodes.default.svc.cluster.local";
     private static final int CONTROL_PLANE = 200;
+    private static final String ANTI_AFFINITY =
+            "{\"podAntiAffinity\":{\"requiredDuringSchedulingIgnoredDuringExecution\":"
+                    + "[{\"topologyKey\":\"rack\",\"labelSelector\":{}}]}}";
 
     /** Accepts any fields, unlike the Prometheus Operator's own definition. */
     private static final String SERVICE_MONITORS =
@@ -101,12 +104,10 @@ class HelmIT {
             Certificates.AUTHORITY.files(directory);
             startControlPlane(containers);
             kubectl("create secret tls broker --cert node.pem --key node.key");
-            assertThat(
-                            run(
-                                    "helm install rmqtt CHART --set serviceMonitor.enabled=true,tls.secretName=broker"
-                                            + ",podAnnotations.team=plant,extraVolumes[0].name=ca,extraVolumes[0].configMap.name=ca"
-                                            + ",extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/etc/ca"
-                                            + ",affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution[0].topologyKey=rack"))
+            assertThat(run("helm install rmqtt CHART --set serviceMonitor.enabled=true,tls.secretName=broker"
+                            + ",podAnnotations.team=plant,extraVolumes[0].name=ca,extraVolumes[0].configMap.name=ca"
+                            + ",extraVolumeMounts[0].name=ca,extraVolumeMounts[0].mountPath=/etc/ca"
+                            + " --set-json affinity=" + ANTI_AFFINITY))
                     .contains("STATUS: deployed")
                     .doesNotContain("Warning");
             assertThat(get("statefulset/rmqtt", ".spec.template").toString()).contains("plant", "/etc/ca", "rack");
