@@ -1,11 +1,11 @@
 package org.rmqtt.itest.plugins;
 
-import java.util.concurrent.atomic.AtomicLong;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.JsonObject;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.itest.fixture.Api;

@@ -55,7 +55,10 @@ public final class Json {
             throw ApiException.bad("the body is not valid UTF-8");
         } catch (IOException | JsonParseException e) {
             Matcher place = PLACE.matcher(String.valueOf(e.getMessage()));
-            throw ApiException.bad("the body is not valid JSON" + (place.find() ? ": see " + place.group() : ""));
+            String problem = String.valueOf(e.getMessage()).startsWith("Unpaired surrogate")
+                    ? "the body contains an unpaired surrogate"
+                    : "the body is not valid JSON";
+            throw ApiException.bad(problem + (place.find() ? ": see " + place.group() : ""));
         }
     }
 
