@@ -14,6 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.impl.Transfers;
+import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -205,6 +206,27 @@ class RepairTest {
 
             Transfers.failImmediately((RaftServer.Division) call(call(successor.node, "server"), "division"));
             successor.commit("b");
+        }
+    }
+
+    @Test
+    void theCacheEvictionEndsBeforeAClosingLogTakesItsLock() throws Exception {
+        try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
+            cluster.get(1).commit("a");
+            RaftServer.Division server = (RaftServer.Division) call(call(cluster.get(1).node, "server"), "division");
+            Thread eviction = Thread.getAllStackTraces().keySet().stream()
+                    .filter(thread -> thread.getName().startsWith(server.getMemberId() + "-cacheEviction"))
+                    .findFirst()
+                    .orElseThrow();
+            Thread stopping = new Thread(() -> cluster.stop(1));
+            AutoCloseable lock = ((RaftLogBase) server.getRaftLog()).readLock();
+            try {
+                stopping.start();
+                until("the eviction thread has ended", () -> !eviction.isAlive());
+            } finally {
+                lock.close();
+                stopping.join();
+            }
         }
     }
 

@@ -51,6 +51,7 @@ import org.rmqtt.api.config.Directories;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.snapshot.Compression;
+import org.rmqtt.lib.ratis.CacheEviction;
 import org.rmqtt.lib.ratis.PeerAddresses;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -525,6 +526,7 @@ public final class RaftNode implements AutoCloseable {
      */
     @Override
     public void close() {
+        CacheEviction.stop(division);
         terminated.completeAsync(this::closeQuietly, task -> Background.start("rmqtt-raft-close", task));
         while (!terminated.isDone()
                 && !(division.getInfo().getLifeCycleState() == LifeCycle.State.CLOSED && isPortFree())) {

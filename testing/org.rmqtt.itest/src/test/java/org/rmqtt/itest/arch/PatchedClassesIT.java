@@ -25,6 +25,7 @@ class PatchedClassesIT {
         "org.rmqtt.lib.ratis, AtomicFileOutputStream, 77ab1183",
         "org.rmqtt.lib.ratis, TransferLeadership, 7402c996",
         "org.rmqtt.lib.ratis, FollowerInfoImpl, d47c524",
+        "org.rmqtt.lib.ratis, SegmentedRaftLog, d4a92365",
         "org.rmqtt.lib.ratis, GrpcLogAppender, 495f9ae3",
         "org.rmqtt.bridge.kafka, MemoryPool, 2068ad6a",
         "org.rmqtt.bridge.kafka, DefaultRecordBatch, cd52de58",
