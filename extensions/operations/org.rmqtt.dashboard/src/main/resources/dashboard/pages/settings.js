@@ -2,7 +2,7 @@
 import { call, caller, everywhere, get } from "/dashboard/api.js";
 import { el } from "/dashboard/dom.js";
 import { area, ask, choice, field, flag } from "/dashboard/forms.js";
-import { nodeName } from "/dashboard/nodes.js";
+import { nodeName, nodeOptions } from "/dashboard/nodes.js";
 import { fromServer, t } from "/dashboard/words.js";
 
 export const nodeChoice = (nodes, isCluster) => isCluster && choice(":node", "On node", [["", "All nodes"], ...nodeOptions(nodes)]);

@@ -219,6 +219,13 @@ class SharedConfigIT {
                     .click("//nav//a[.='Configuration']")
                     .awaitText("plugins.default_startups")
                     .picture("configuration");
+            browser.click("//nav//a[.='Listeners']")
+                    .click("//button[.='Edit']")
+                    .click("//dialog//option[.='All nodes']")
+                    .click("//summary[.='Advanced']")
+                    .type("//input[@name='max_inflight']", "33" + Browser.ENTER);
+            api(1).await("/nodes/3/listeners/tcp.external", answer -> answer.text()
+                    .contains("\"max_inflight\":33"));
         }
     }
 
