@@ -94,9 +94,10 @@ class SinkPayloadsIT {
                 .publish(
                         "berlin",
                         json(
-                                "[1701011200, '1701011200000', '2026-12-29T00:30:00', 20260701143000, '2026-12-29T14:30:00-05:00']"))
-                .publish("utc", "1701011200")
-                .publish("utc", "2026-12-29 14:30:00");
+                                "[1701011200, '1701011200000', '2026-12-29T00:30:00', 20260701143000, '2026-12-29T14:30:00-05:00']"));
+        // another entry may overtake one that waits behind a rejected message
+        db.await("SELECT count(*) FROM times", "5");
+        probe.publish("utc", "1701011200").publish("utc", "2026-12-29 14:30:00");
         db.await(
                 "SELECT at, d, t, raw FROM times ORDER BY id",
                 """
