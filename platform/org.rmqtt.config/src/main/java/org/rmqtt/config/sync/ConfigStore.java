@@ -152,6 +152,20 @@ public final class ConfigStore {
         }
     }
 
+    /** As {@link #change}. The default listener exists only while no other is configured, so it is persisted first, to stay open. */
+    void changeListener(String pid, Map<String, ?> changes) throws IOException {
+        check(pid, changes);
+        for (Map.Entry<String, Map<String, Value>> each : loaded.values().entrySet()) {
+            Value address = each.getValue().get("addr");
+            if (each.getKey().startsWith(Catalog.LISTENER_PID)
+                    && address != null
+                    && address.source() == Value.Source.DEFAULT) {
+                change(each.getKey(), Map.of("addr", address.value()));
+            }
+        }
+        change(pid, changes);
+    }
+
     private void requireUsable(Plan plan) {
         usability.refusal(loaded, plan.loaded).ifPresent(reason -> {
             throw new IllegalArgumentException(reason);

@@ -40,7 +40,6 @@ import org.rmqtt.config.key.InstalledBundle;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Problem;
-import org.rmqtt.config.load.Value.Source;
 import org.rmqtt.config.toml.FileText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -406,16 +405,11 @@ public final class ConfigSync implements ConfigurationListener, Runnable, AlarmS
     public void configureListener(String listener, Map<String, ?> changes) throws IOException {
         String pid = Catalog.LISTENER_PID + "~" + listener;
         ListenerChange.check(listener, properties().getOrDefault(pid, Map.of()), changes);
-        // the default listener exists only while no other is configured, and must not close now
-        for (var each : store.loaded().values().entrySet()) {
-            var address = each.getValue().get("addr");
-            if (each.getKey().startsWith(Catalog.LISTENER_PID)
-                    && address != null
-                    && address.source() == Source.DEFAULT) {
-                change(each.getKey(), Map.of("addr", address.value()));
-            }
-        }
-        change(pid, changes);
+        await(() -> {
+            store.changeListener(pid, changes);
+            reconcile(null);
+            return null;
+        });
     }
 
     @Override

@@ -53,6 +53,26 @@ class ConfigStoreTest {
     }
 
     @Test
+    void theDefaultListenerStaysWhenAnotherIsAdded() throws IOException {
+        write("rmqtt.toml", "mqtt.max_sessions = 1\n");
+
+        start().changeListener(LISTENER, Map.of("addr", "127.0.0.1:1"));
+
+        assertThat(restarted(LISTENER)).containsEntry("addr", "127.0.0.1:1");
+        assertThat(restarted("org.rmqtt.transport.listener~tcp.external")).containsEntry("addr", "0.0.0.0:1883");
+    }
+
+    @Test
+    void aRefusedListenerLeavesTheFileAsItWas() throws IOException {
+        write("rmqtt.toml", "mqtt.max_sessions = 1\n");
+
+        assertThatThrownBy(() -> start().changeListener(LISTENER, Map.of("addr", "127.0.0.1:1", "max_inflight", 0)))
+                .hasMessageContaining("max_inflight");
+
+        assertThat(directory.resolve("rmqtt.toml")).hasContent("mqtt.max_sessions = 1\n");
+    }
+
+    @Test
     void theOverlayAndTheSecretsOfEarlierReleasesStayInForceUntilTheNextEdit() throws IOException {
         write("data/config/rmqtt.toml", "mqtt.max_sessions = 2\n");
         write("data/config/plugins/rmqtt-bridge-test.toml", "bridges.0.qos = 1\nbridges.2.name = 'c'\n");
