@@ -98,7 +98,8 @@ public final class ClusterConfigSync implements ClusterConfig, AlarmSource {
         this.log = log;
         this.node = node;
         barrier = new EventBarrier(context, admin);
-        builtIn = List.of(new SettingsScope(node, keys), new PluginsScope(node, () -> registry, barrier));
+        builtIn = List.of(
+                new SettingsScope(node, keys, this::localKeys), new PluginsScope(node, () -> registry, barrier));
         applier = new Applier(Path.of(context.getProperty("rmqtt.data.dir")));
         drift = new DriftWatch(this::scopes, this::localKeys, thread);
         revisions = new Revisions(log, this::scopes, this::localKeys);

@@ -6,12 +6,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.load.Paths;
+import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.sync.NodeProperties;
 import org.rmqtt.config.toml.Canonical;
 
@@ -19,12 +21,14 @@ import org.rmqtt.config.toml.Canonical;
 final class SettingsScope implements ConfigScope {
     private final NodeProperties node;
     private final KeyCatalog keys;
+    private final Supplier<LocalKeys> localKeys;
     private Map<String, Map<String, Object>> source;
     private Map<String, String> values;
 
-    SettingsScope(NodeProperties node, KeyCatalog keys) {
+    SettingsScope(NodeProperties node, KeyCatalog keys, Supplier<LocalKeys> localKeys) {
         this.node = node;
         this.keys = keys;
+        this.localKeys = localKeys;
     }
 
     @Override
@@ -56,7 +60,7 @@ final class SettingsScope implements ConfigScope {
 
     @Override
     public void check(Map<String, String> changes) {
-        decode(changes).forEach((plugin, changed) -> {
+        decode(withOrphansRemoved(changes)).forEach((plugin, changed) -> {
             Map<String, Object> all = new HashMap<>(node.properties().getOrDefault(KeyCatalog.pid(plugin), Map.of()));
             all.putAll(changed);
             all.values().removeIf(Objects::isNull);
@@ -71,11 +75,33 @@ final class SettingsScope implements ConfigScope {
 
     @Override
     public void apply(Map<String, String> changes) throws IOException {
-        Map<String, String> differing = new TreeMap<>(changes);
+        Map<String, String> differing = withOrphansRemoved(changes);
         differing.entrySet().removeIf(change -> Objects.equals(change.getValue(), values().get(change.getKey())));
         for (Map.Entry<String, Map<String, Object>> plugin : decode(differing).entrySet()) {
             node.change(KeyCatalog.pid(plugin.getKey()), plugin.getValue());
         }
+    }
+
+    /** A named table that loses all its replicated keys is deleted, so its node-local keys are removed too. */
+    private Map<String, String> withOrphansRemoved(Map<String, String> changes) {
+        Map<String, String> before = values();
+        Map<String, String> after = new HashMap<>(before);
+        after.putAll(changes);
+        after.values().removeIf(Objects::isNull);
+        LocalKeys local = localKeys.get();
+        Map<String, String> all = new TreeMap<>(changes);
+        changes.keySet().stream()
+                .filter(key -> before.containsKey(key) && !after.containsKey(key))
+                .flatMap(key -> TablePath.of(key).stream())
+                .filter(path -> path.rest().equals(TablePath.NAME))
+                .map(path -> path.sibling(""))
+                .map(table -> after.keySet().stream()
+                        .filter(key -> key.startsWith(table))
+                        .toList())
+                .filter(remaining -> remaining.stream().allMatch(key -> local.contains(name() + "/" + key)))
+                .flatMap(List::stream)
+                .forEach(orphan -> all.put(orphan, null));
+        return all;
     }
 
     private Map<String, Map<String, Object>> decode(Map<String, String> changes) {

@@ -102,6 +102,41 @@ class MovedTablesTest {
         assertThat(values(node)).containsEntry("bridges.2.name", "d").doesNotContainKey("bridges.3.name");
     }
 
+    @Test
+    void aDeletedTableLosesItsNodeLocalKeysAlsoOnANodeThatWasDown() throws IOException {
+        String tables = "[[bridges]]\nname = 'b'\nroot_cert = 'b.pem'\n[[bridges]]\nname = 'a'\nroot_cert = 'a.pem'\n";
+        TestNode down = start("down", "a", "b");
+        Files.writeString(down.plugin, tables);
+        Files.writeString(node.plugin, tables);
+        node.reload();
+
+        remove("1.name", "1.password");
+        down.start();
+
+        for (TestNode each : List.of(node, down)) {
+            assertThat(values(each))
+                    .containsOnlyKeys("bridges.0.name", "bridges.0.password", "bridges.0.root_cert")
+                    .containsEntry("bridges.0.root_cert", "b.pem");
+        }
+    }
+
+    @Test
+    void aTableThatLosesOnlyItsNameKeepsItsNodeLocalKeys() throws IOException {
+        Files.writeString(node.plugin, "[[bridges]]\nname = 'b'\nsize = 'x'\nroot_cert = 'b.pem'\n");
+        node.reload();
+
+        remove("0.name");
+
+        assertThat(values(node)).containsKey("bridges.0.root_cert").doesNotContainKey("bridges.0.name");
+    }
+
+    private void remove(String... keys) {
+        Map<String, String> removals = new HashMap<>();
+        Stream.of(keys).forEach(key -> removals.put(BRIDGES + key, null));
+        assertThat(node.revisions.commit("test", removals)).isCompleted();
+        node.catchUp();
+    }
+
     /** The previous release has the same rules for node-local keys and for secrets. */
     @Test
     void thePreviousReleaseAppliesOnlyTheKeyWithTheIndexAndMasksTheOthers() {

@@ -37,7 +37,8 @@ final class TestNode implements NodeProperties {
 
     private final Path data;
     private final Log log;
-    private final SettingsScope scope = new SettingsScope(this, (name, key, value) -> Section.plain(value));
+    private final SettingsScope scope =
+            new SettingsScope(this, (name, key, value) -> Section.plain(value), () -> LOCAL);
     private ConfigFiles files;
     private ConfigStore store;
     private Applier applier;

@@ -1,6 +1,5 @@
 package org.rmqtt.http.api.endpoints;
 
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,11 +22,11 @@ public record BridgeConfigEndpoints(
         NodeQueries queries, ClusterChanges changes, PluginActions plugins, Executor executor) {
     private static final String PATH = "/bridges/{plugin}/{name}";
     private static final String SET = "bridge.set";
-    private static final String REDUCE = "bridge.reduce";
+    private static final String DELETE = "bridge.delete";
 
     public void addTo(List<Endpoint> all) {
         offer(SET, (bridge, keys) -> keys);
-        offer(REDUCE, BridgeConfigEndpoints::reduction);
+        offer(DELETE, (bridge, keys) -> bridge.removal(key -> true));
         all.add(new Endpoint("PUT", PATH, "set_bridge", "Changes keys of a bridge on all nodes", List.of(), this::set));
         all.add(new Endpoint(
                 "DELETE",
@@ -47,15 +46,6 @@ public record BridgeConfigEndpoints(
                     .thenCompose(keys ->
                             queries.ask(queries.self(), "plugin.set", Json.of("plugin", plugin, "config", keys)));
         });
-    }
-
-    /** Removes all keys but the given ones. What remains is incomplete, so it is disabled. */
-    private static JsonObject reduction(SavedBridge bridge, JsonObject remaining) {
-        JsonObject removal = bridge.removal(key -> !remaining.has(key));
-        if (!removal.isEmpty() && !remaining.isEmpty()) {
-            removal.addProperty("enable", false);
-        }
-        return removal;
     }
 
     private SavedBridge find(String plugin, String name) {
@@ -81,16 +71,13 @@ public record BridgeConfigEndpoints(
                 : onEachNode(SET, request, keys);
     }
 
-    /** Each node removes its node-local keys. The others are removed through the Raft log, so that a node that is down follows. */
+    /** A node that applies the removal of the replicated keys also removes its node-local ones, even if it is down now. */
     private CompletionStage<Reply> delete(Request request) {
         String plugin = request.path("plugin");
         SavedBridge bridge = find(plugin, request.path("name"));
         JsonObject shared = bridge.removal(isShared(plugin, bridge));
-        if (!shared.has("name")) {
-            return onEachNode(REDUCE, request, new JsonObject());
-        }
-        shared.add("enable", JsonNull.INSTANCE);
-        return onEachNode(REDUCE, request, shared)
-                .thenCompose(reduced -> changes.configure(request.caller(), plugin, bridge.withPrefix(shared)));
+        return shared.has("name")
+                ? changes.configure(request.caller(), plugin, bridge.withPrefix(shared))
+                : onEachNode(DELETE, request, new JsonObject());
     }
 }
