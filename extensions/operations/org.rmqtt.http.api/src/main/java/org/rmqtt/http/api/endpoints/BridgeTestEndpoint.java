@@ -37,7 +37,6 @@ public final class BridgeTestEndpoint {
     private static final long TIMEOUT_SECONDS = 10;
 
     private static final String PREFIX = "bridges.0.";
-    private static final JsonPrimitive MASK = new JsonPrimitive("***");
 
     private final BundleContext context;
     private final BrokerRuntime runtime;
@@ -165,7 +164,8 @@ public final class BridgeTestEndpoint {
         try {
             bridge.asMap().forEach((key, value) -> {
                 // a preview would disclose the secret of an entry
-                boolean isMasked = MASK.equals(value) && saved.containsKey(key) && !key.startsWith("entries.");
+                boolean isMasked =
+                        PluginActions.HIDDEN.equals(value) && saved.containsKey(key) && !key.startsWith("entries.");
                 properties.put(PREFIX + key, isMasked ? saved.get(key) : plugins.property(plugin, PREFIX + key, value));
             });
         } catch (ApiException e) {

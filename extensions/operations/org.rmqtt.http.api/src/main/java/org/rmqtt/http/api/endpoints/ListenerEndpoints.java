@@ -34,7 +34,6 @@ public record ListenerEndpoints(
     private static final String PATH = "/nodes/{id}/listeners/{listener}";
     private static final String GET = "listener.config";
     private static final String SET = "listener.set";
-    private static final JsonPrimitive MASK = new JsonPrimitive("***");
 
     /** Properties that follow from the listener's name, or that Config Admin adds. */
     private static final Predicate<String> IS_DERIVED =
@@ -83,7 +82,7 @@ public record ListenerEndpoints(
         JsonObject values = new JsonObject();
         new TreeMap<>(FrameworkUtil.asMap(find(listener).getProperties())).forEach((key, value) -> {
             if (!IS_DERIVED.test(key)) {
-                values.add(key, KeyCatalog.isSecret(key, value) ? MASK : Json.GSON.toJsonTree(value));
+                values.add(key, KeyCatalog.isSecret(key, value) ? PluginActions.HIDDEN : Json.GSON.toJsonTree(value));
             }
         });
         return values;
@@ -104,7 +103,7 @@ public record ListenerEndpoints(
     private JsonPrimitive set(String listener, JsonObject keys) {
         Map<String, Object> changes = new LinkedHashMap<>();
         keys.asMap().forEach((key, value) -> {
-            if (!MASK.equals(value)) {
+            if (!PluginActions.HIDDEN.equals(value)) {
                 changes.put(key, value.isJsonNull() ? null : PluginActions.plainOrList(key, value));
             }
         });

@@ -36,7 +36,9 @@ import org.rmqtt.http.api.http.Tokens;
 
 /** Looks at plug-ins of this node, starts, stops and reconfigures them. What takes time is done by a thread of its own. */
 public final class PluginActions {
-    private static final JsonPrimitive HIDDEN = new JsonPrimitive("***");
+    /** Stands for a secret in a response. In a request, it leaves the saved secret as it is. */
+    public static final JsonPrimitive HIDDEN = new JsonPrimitive("***");
+
     private static final String RULES = "rules";
     private static final double MAX_WHOLE = 1e15;
 
