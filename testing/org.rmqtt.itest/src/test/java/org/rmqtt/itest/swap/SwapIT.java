@@ -156,7 +156,8 @@ class SwapIT {
             shell(broker, (on ? "start" : "stop") + " org.rmqtt.http.api");
         } else {
             Api.Answer answer = api.call("PUT", "/plugins/1/" + name + (on ? "/load" : "/unload"), null);
-            assertThat(answer.status()).as("%s: %s", name, answer.text()).isEqualTo(200);
+            // the session storage persists the queues of all stopped bridges, which may outlast the request
+            assertThat(answer.status()).as("%s: %s", name, answer.text()).isIn(200, 504);
         }
         awaitState(name, on ? "ACTIVE" : "STOPPED");
         traffic.awaitProgress((on ? "starting " : "stopping ") + name);
