@@ -11,7 +11,7 @@
   </parent>
   <artifactId>org.rmqtt.test.support</artifactId>
   <name>RMQTT test support</name>
-  <description>What the tests of all modules share: waits, seeds, ports, locks and cost records.</description>
+  <description>What the tests of all modules share: waits, seeds, ports, locks, cost records and the history checker.</description>
 
   <dependencies>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik-api</artifactId><version>${jqwik.version}</version><scope>provided</scope></dependency>

@@ -9,12 +9,14 @@ import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.state.Command;
+import org.rmqtt.test.support.history.ClientHistory;
+import org.rmqtt.test.support.history.FaultTimeline;
 
 /**
  * When each node was affected by what. A check uses it to excuse only what a fault has really touched. Times are simulated
  * milliseconds, with the resolution of the samples.
  */
-final class Timeline {
+final class Timeline implements FaultTimeline {
     /** Stands for all nodes. */
     static final long ANY_NODE = 0;
 
@@ -141,13 +143,38 @@ final class Timeline {
         return cluster.nodes().stream().anyMatch(other -> wasBroken(node, other.id(), from, to));
     }
 
-    /** Whether all nodes and links were healthy in an interval, and had caught up before it. */
-    boolean isSteady(long from, long to) {
+    @Override
+    public boolean wasImpaired(long node, long from, long to) {
+        return has(Event.UNHEALTHY, node, from - SETTLE_MILLIS, to) || hadBrokenLink(node, from - SETTLE_MILLIS, to);
+    }
+
+    @Override
+    public boolean hasFailed(long node, long from, long to) {
+        return has(Event.FAILURE, node, from, to);
+    }
+
+    @Override
+    public boolean hadWrongClock(long from, long to) {
+        return has(Event.WRONG_CLOCK, ANY_NODE, from, to);
+    }
+
+    @Override
+    public boolean hasReportedDrop(ClientHistory subscriber, int session, ClientHistory.Publication sent) {
+        if (subscriber.persistence() != ClientHistory.Persistence.CLEAN) {
+            return false;
+        }
+        ClientHistory.Connection connection = subscriber.firstConnectionOf(session);
+        return has(Event.MEMORY_DROP, connection.node(), sent.sentMillis(), connection.endMillis());
+    }
+
+    @Override
+    public boolean isSteady(long from, long to) {
         return !intersects(unsteady, from - SETTLE_MILLIS, to);
     }
 
-    /** When whatever was in progress at some time has finished at the latest: the end of the next second without faults. */
-    long settledAfter(long millis) {
+    /** The end of the next second without faults. */
+    @Override
+    public long settledAfter(long millis) {
         long from = millis;
         while (intersects(unsteady, from, from + SETTLE_MILLIS)) {
             from += SAMPLE_MILLIS;

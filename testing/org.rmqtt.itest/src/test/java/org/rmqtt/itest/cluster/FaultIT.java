@@ -5,7 +5,6 @@ import static org.rmqtt.itest.cluster.FaultSchedule.step;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -15,15 +14,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.itest.cluster.FaultSchedule.Kind;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.HistoryRules;
 import org.rmqtt.test.support.Seeds;
+import org.rmqtt.test.support.history.HistoryChecker;
 import org.rmqtt.test.support.load.FailureDetection;
 
 /**
- * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryRules}.
+ * Nodes and links fail while clients of all nodes work; what the clients have seen is judged by {@link HistoryChecker}.
  * {@code -Drmqtt.fault.rounds} sets the number of random schedules, {@code -Drmqtt.seed} the seed of the first.
  */
-@Tag("soak")
+@Tag("long")
 @FailureDetection
 class FaultIT {
     private static final int SIZE = 3;
@@ -52,7 +51,7 @@ class FaultIT {
     }
 
     /** What the clients have seen is right; the result is which nodes have lived and were declared down. */
-    private Set<Integer> holds(FaultSchedule schedule, String prefix) throws Exception {
+    private List<Integer> holds(FaultSchedule schedule, String prefix) throws Exception {
         try (FaultRun run = new FaultRun(nodes, SIZE, schedule, prefix)) {
             List<String> violations = run.violations();
             assertThat(violations).as(run.summary()).isEmpty();
@@ -78,6 +77,7 @@ class FaultIT {
     }
 
     @Test
+    @Tag("soak")
     void nodesStandStillForAShortAndForALongTime() throws Exception {
         holds(
                 new FaultSchedule(
@@ -94,8 +94,9 @@ class FaultIT {
     }
 
     @Test
+    @Tag("soak")
     void linksAreSlowCutAndSilent() throws Exception {
-        Set<Integer> declaredDown = holds(
+        List<Integer> declaredDown = holds(
                 new FaultSchedule(
                         "links",
                         List.of(
@@ -123,6 +124,7 @@ class FaultIT {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("soak")
     void randomSchedules(long seed) throws Exception {
         holds(FaultSchedule.random(seed, SIZE, SIZE, DOWN_MILLIS), "random");
     }

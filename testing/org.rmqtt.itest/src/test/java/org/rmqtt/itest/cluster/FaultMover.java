@@ -7,26 +7,28 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.History;
+import org.rmqtt.test.support.history.ClientHistory.Persistence;
+import org.rmqtt.test.support.history.HistoryRecorder;
+import org.rmqtt.test.support.history.HistoryRecorder.ConnectionRecorder;
 
 /** A client with a lasting session that connects wherever it is told to, without leaving where it was. */
 final class FaultMover implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 90;
     private static final int TRIES = 5;
 
-    private final History history;
+    private final HistoryRecorder history;
     private final ClusterNodes nodes;
     private final String id;
-    private final String filter;
+    private final String prefix;
     private final ExecutorService thread = Executors.newSingleThreadExecutor(FaultRun::daemon);
     private volatile Client current;
     private boolean subscribed;
 
-    FaultMover(History history, ClusterNodes nodes, String id, String filter) {
+    FaultMover(HistoryRecorder history, ClusterNodes nodes, String id, String prefix) {
         this.history = history;
         this.nodes = nodes;
         this.id = id;
-        this.filter = filter;
+        this.prefix = prefix;
     }
 
     /** Connects to a node; a refusal is taken. */
@@ -35,14 +37,12 @@ final class FaultMover implements AutoCloseable {
     }
 
     private boolean connect(int node) throws Exception {
-        History.Connection connection = history.connecting(id, node, true);
+        ConnectionRecorder connection = history.connecting(id, node, Persistence.DURABLE);
         try {
-            Client client = Client.listening(id, nodes.port(node), false, 3600, connection::received);
-            connection.accepted(client.sessionPresent());
-            client.ended().thenRun(connection::ended);
+            Client client = Client.recorded(id, nodes.port(node), false, connection);
             if (!subscribed) {
-                client.subscribe(filter, 2);
-                connection.subscribed();
+                client.subscribe(prefix + "/#", 2);
+                connection.subscribed(topic -> topic.startsWith(prefix), 2);
                 subscribed = true;
             }
             current = client;
@@ -50,6 +50,12 @@ final class FaultMover implements AutoCloseable {
         } catch (java.util.concurrent.ExecutionException | java.util.concurrent.TimeoutException e) {
             return false;
         }
+    }
+
+    /** Goes offline until the next move, so that its session builds a backlog. */
+    void disconnect() throws Exception {
+        current.disconnect();
+        current.awaitDisconnected();
     }
 
     /** Sees to it that there is a connection at the end. */

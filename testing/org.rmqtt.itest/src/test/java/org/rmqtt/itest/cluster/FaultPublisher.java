@@ -10,7 +10,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.History;
+import org.rmqtt.test.support.history.ClientHistory.Persistence;
+import org.rmqtt.test.support.history.HistoryRecorder;
+import org.rmqtt.test.support.history.HistoryRecorder.ConnectionRecorder;
 
 /** Publishes steadily with QoS 1 and 2; when its connection breaks it goes on through another node, as somebody else. */
 final class FaultPublisher implements AutoCloseable {
@@ -18,7 +20,7 @@ final class FaultPublisher implements AutoCloseable {
     private static final int MOST_UNDER_WAY = 100;
     private static final long PATIENCE_SECONDS = 60;
 
-    private final History history;
+    private final HistoryRecorder history;
     private final ClusterNodes nodes;
     private final Set<Integer> healthy;
     private final String prefix;
@@ -26,13 +28,14 @@ final class FaultPublisher implements AutoCloseable {
     private final ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor(FaultRun::daemon);
     private final AtomicInteger underWay = new AtomicInteger();
     private Client client;
+    private ConnectionRecorder connection;
     private CompletableFuture<?> lastAnswers = CompletableFuture.completedFuture(null);
     private String name;
     private int node;
     private int connections;
     private int seq;
 
-    FaultPublisher(History history, ClusterNodes nodes, Set<Integer> healthy, String prefix, int home) {
+    FaultPublisher(HistoryRecorder history, ClusterNodes nodes, Set<Integer> healthy, String prefix, int home) {
         this.history = history;
         this.nodes = nodes;
         this.healthy = healthy;
@@ -60,17 +63,19 @@ final class FaultPublisher implements AutoCloseable {
         seq = 0;
         underWay.set(0);
         lastAnswers = CompletableFuture.completedFuture(null);
-        client = Client.clean(prefix + "-" + name, nodes.port(node));
+        connection = history.connecting(name, node, Persistence.CLEAN);
+        client = Client.recorded(prefix + "-" + name, nodes.port(node), true, connection);
     }
 
     private CompletableFuture<?> send(int qos) {
         String topic = prefix + "/q" + qos + "/" + home;
-        History.Published message = history.publishing(topic, name, seq, node, qos);
+        String text = name + " q" + qos + " " + seq;
+        Runnable acknowledgement = connection.publishing(topic, text, qos);
         underWay.incrementAndGet();
-        return client.send(topic, name + ":" + seq, qos, false).handle((ack, failure) -> {
+        return client.send(topic, text, qos, false).handle((ack, failure) -> {
             underWay.decrementAndGet();
             if (failure == null) {
-                message.acknowledge();
+                acknowledgement.run();
             }
             return null;
         });

@@ -1,15 +1,12 @@
 package org.rmqtt.itest.cluster;
 
-import java.time.LocalDateTime;
-import java.time.ZoneId;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
@@ -18,29 +15,36 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.IntStream;
+import org.awaitility.core.ConditionTimeoutException;
 import org.rmqtt.itest.cluster.FaultSchedule.Step;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
-import org.rmqtt.itest.fixture.History;
-import org.rmqtt.itest.fixture.History.Return;
-import org.rmqtt.itest.fixture.HistoryRules;
 import org.rmqtt.itest.fixture.LinkProxy.Mode;
+import org.rmqtt.test.support.Await;
+import org.rmqtt.test.support.history.ClientHistory;
+import org.rmqtt.test.support.history.ClientHistory.Persistence;
+import org.rmqtt.test.support.history.HistoryChecker;
+import org.rmqtt.test.support.history.HistoryRecorder;
+import org.rmqtt.test.support.history.HistoryRecorder.ConnectionRecorder;
+import org.rmqtt.test.support.history.InjectedFaults;
 
 /**
- * A schedule carried out on a cluster with clients on all its nodes: on each a publisher, a subscriber that stays, and a
- * client with a lasting session that moves. Afterwards all is made whole and the history is judged.
+ * Runs a schedule of faults on a cluster, and checks the clients' histories afterwards. Each node starts with a publisher, a clean subscriber,
+ * a persistent subscriber that moves, and one that is offline until the end. Only the replicas have the backlog of the offline one.
  */
 final class FaultRun implements AutoCloseable {
     private static final long PATIENCE_SECONDS = 60;
     private static final long SLOW_MILLIS = 40;
     private static final int SHOWN = 25;
-    private static final String STAMP = "yyyy-MM-dd HH:mm:ss.SSS";
+    private static final int MIN_BACKLOG = 20;
 
     private final ClusterNodes nodes;
     private final int size;
     private final FaultSchedule schedule;
     private final String prefix;
-    private final History history = new History();
+    private final long startNanos = System.nanoTime();
+    private final HistoryRecorder history = new HistoryRecorder(this::now);
+    private final InjectedFaults faults = new InjectedFaults();
     private final Set<Integer> healthy = ConcurrentHashMap.newKeySet();
     private final long[] since;
     private final int[] marks;
@@ -52,7 +56,6 @@ final class FaultRun implements AutoCloseable {
     private final AtomicIntegerArray kills;
     private final List<Future<?>> starts = new ArrayList<>();
     private final ScheduledExecutorService injector = Executors.newSingleThreadScheduledExecutor();
-    private long begin;
 
     FaultRun(ClusterNodes nodes, int size, FaultSchedule schedule, String prefix) {
         this.nodes = nodes;
@@ -74,13 +77,17 @@ final class FaultRun implements AutoCloseable {
     List<String> violations() throws Exception {
         for (int i = 1; i <= size; i++) {
             stay(i);
-            movers.add(new FaultMover(history, nodes, prefix + "-mover" + i, prefix + "/#"));
-            movers.get(i - 1).move(i).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            movers.add(persistentSubscriber("mover", i));
         }
-        begin = System.nanoTime();
+        for (int i = 1; i <= size; i++) {
+            FaultMover offline = persistentSubscriber("offline", i);
+            movers.add(offline);
+            offline.disconnect();
+        }
         for (int i = 1; i <= size; i++) {
             publishers.add(new FaultPublisher(history, nodes, healthy, prefix, i));
         }
+        awaitBacklog();
         inject();
         for (Future<?> start : starts) {
             start.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
@@ -93,12 +100,41 @@ final class FaultRun implements AutoCloseable {
             mover.settle(healthy);
         }
         wrong.addAll(awaitComplete());
-        wrong.addAll(rules().broken());
+        checker().violations().forEach(wrong::add);
+        history.snapshot().forEach(client -> unexpectedDisconnect(client).ifPresent(wrong::add));
         return wrong.size() > SHOWN ? shortened(wrong) : wrong;
     }
 
+    private long now() {
+        return TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+    }
+
     String summary() {
-        return schedule + ": " + history.summary() + "; declared down " + declaredDown();
+        List<ClientHistory> clients = history.snapshot();
+        return "%s: %d acknowledged, %d delivered; declared down %s"
+                .formatted(
+                        schedule,
+                        clients.stream()
+                                .flatMap(client -> client.publications().stream())
+                                .filter(ClientHistory.Publication::isAcknowledged)
+                                .count(),
+                        clients.stream()
+                                .mapToInt(client -> client.deliveries().size())
+                                .sum(),
+                        declaredDown());
+    }
+
+    /** A fault must find acknowledged messages that it could lose, however slowly the nodes start. */
+    private void awaitBacklog() {
+        Await.until(
+                "every publisher has acknowledged messages",
+                () -> history.snapshot().stream()
+                                .filter(client -> client.publications().stream()
+                                                .filter(ClientHistory.Publication::isAcknowledged)
+                                                .count()
+                                        >= MIN_BACKLOG)
+                                .count()
+                        >= size);
     }
 
     /** Some of each rule. */
@@ -116,55 +152,44 @@ final class FaultRun implements AutoCloseable {
 
     private void stay(int node) throws Exception {
         String id = prefix + "-stay" + node;
-        History.Connection connection = history.connecting(id, node, false);
-        Client client = Client.listening(id, nodes.port(node), true, 0, connection::received);
-        connection.accepted(client.sessionPresent());
-        client.ended().thenRun(connection::ended);
+        ConnectionRecorder connection = history.connecting(id, node, Persistence.CLEAN);
+        Client client = Client.recorded(id, nodes.port(node), true, connection);
         client.subscribe(prefix + "/#", 2);
-        connection.subscribed();
+        connection.subscribed(topic -> topic.startsWith(prefix), 2);
         staying.add(client);
     }
 
-    private HistoryRules rules() {
-        return new HistoryRules(history, returns(), begin);
-    }
-
-    /** The nodes that have lived through a time in which the others gave them up. */
-    Set<Integer> declaredDown() {
-        Set<Integer> down = new TreeSet<>();
-        returns().forEach(back -> down.add(back.node()));
-        return down;
-    }
-
-    /** When nodes were declared down that lived, and when they were members again. */
-    private List<Return> returns() {
-        List<Return> returns = new ArrayList<>();
-        for (int i = 1; i <= size; i++) {
-            long noticed = 0;
-            for (String line : said(i)) {
-                if (line.contains("declared this node down")) {
-                    noticed = nanosOf(line);
-                } else if (line.contains("listening for other nodes")) {
-                    noticed = 0; // another process
-                } else if (line.contains("is a member of the cluster") && noticed != 0) {
-                    returns.add(new Return(i, declared(i, noticed), nanosOf(line)));
-                    noticed = 0;
-                }
-            }
+    private FaultMover persistentSubscriber(String role, int node) throws Exception {
+        FaultMover subscriber = new FaultMover(history, nodes, prefix + "-" + role + node, prefix);
+        if (!subscriber.move(node).get(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            throw new AssertionError("node " + node + " refused a subscriber before the first fault");
         }
-        return returns;
+        return subscriber;
     }
 
-    /** When the others gave a node up before it noticed. */
-    private long declared(int node, long noticed) {
+    private HistoryChecker checker() {
+        return new HistoryChecker(history.snapshot(), faults);
+    }
+
+    /** A subscriber stays connected unless its node is killed. A clean one is also disconnected if its node was declared down. */
+    private Optional<String> unexpectedDisconnect(ClientHistory client) {
+        return client.connections().stream()
+                .filter(ClientHistory.Connection::isAccepted)
+                .reduce((earlier, later) -> later)
+                .filter(last -> !client.subscriptions().isEmpty()
+                        && last.endMillis() != ClientHistory.NEVER
+                        && !faults.hasFailed(last.node(), last.startMillis(), last.endMillis())
+                        && !(client.persistence() == Persistence.CLEAN
+                                && declaredDown().contains((int) last.node())))
+                .map(last -> "disconnected: " + client.id() + " has lost " + last);
+    }
+
+    /** The nodes that were declared down while their process was running. */
+    List<Integer> declaredDown() {
         return IntStream.rangeClosed(1, size)
+                .filter(node -> said(node).stream().anyMatch(line -> line.contains("declared this node down")))
                 .boxed()
-                .flatMap(each -> said(each).stream())
-                .filter(line -> line.contains("Node " + node + " is declared down"))
-                .mapToLong(FaultRun::nanosOf)
-                .filter(at -> at <= noticed)
-                .max()
-                .orElse(noticed);
+                .toList();
     }
 
     /** What a node has said since the run began, also in processes that were killed. */
@@ -179,24 +204,16 @@ final class FaultRun implements AutoCloseable {
         return nodes.node(node).output().lines().skip(from).toList();
     }
 
-    /** When a node has said something, by the clock of the history. */
-    private static long nanosOf(String line) {
-        long said = LocalDateTime.parse(line.substring(0, STAMP.length()), DateTimeFormatter.ofPattern(STAMP))
-                .atZone(ZoneId.systemDefault())
-                .toInstant()
-                .toEpochMilli();
-        return System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - said);
-    }
-
-    /** Waits for what is still under way. */
-    private List<String> awaitComplete() throws InterruptedException {
-        long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS / 2);
-        List<String> missing = rules().missing();
-        while (!missing.isEmpty() && System.nanoTime() - deadline < 0) {
-            history.awaitReceipt(500);
-            missing = rules().missing();
+    /** Waits for the messages in flight, and returns what is still pending after the timeout. */
+    private List<String> awaitComplete() {
+        try {
+            Await.until(
+                    "all acknowledged messages",
+                    () -> checker().pending().findAny().isEmpty());
+            return List.of();
+        } catch (ConditionTimeoutException e) {
+            return checker().pending().toList();
         }
-        return missing;
     }
 
     // ---- faults
@@ -227,14 +244,14 @@ final class FaultRun implements AutoCloseable {
 
     private void apply(Step step) throws Exception {
         int node = step.node();
-        long now = System.nanoTime();
+        long now = now();
         switch (step.kind()) {
             case KILL -> {
                 healthy.remove(node);
                 kills.incrementAndGet(node);
                 nodes.kill(node);
                 ended.computeIfAbsent(node, key -> new ArrayList<>()).addAll(saidNow(node));
-                history.fault(History.Trouble.KILLED, node, now);
+                faults.killed(node, now, now());
             }
             case START -> {
                 nodes.launch(node);
@@ -248,7 +265,7 @@ final class FaultRun implements AutoCloseable {
             }
             case CONTINUE -> {
                 nodes.signal(node, "CONT");
-                history.fault(History.Trouble.STOPPED, node, since[node]);
+                faults.impaired(node, since[node], now());
                 healthy.add(node);
             }
             case MOVE -> {
@@ -300,7 +317,7 @@ final class FaultRun implements AutoCloseable {
         }
         if (mode == Mode.OPEN) {
             touched.add(Math.max(step.other(), 1));
-            touched.forEach(each -> history.fault(History.Trouble.LINK, each, since[place]));
+            touched.forEach(each -> faults.impaired(each, since[place], now()));
             healthy.add(node);
         } else {
             since[place] = now;

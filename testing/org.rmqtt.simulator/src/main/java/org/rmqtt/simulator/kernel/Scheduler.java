@@ -3,6 +3,7 @@ package org.rmqtt.simulator.kernel;
 import java.util.PriorityQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import org.rmqtt.test.support.history.ClientHistory;
 
 /** Simulated time, and the one queue of events from which everything runs. One seed decides the whole order. Single-threaded. */
 public final class Scheduler {
@@ -10,7 +11,7 @@ public final class Scheduler {
     public static final long MILLIS = 1_000_000;
 
     /** The time, in milliseconds, of something that has not happened. Durations can be added to it. */
-    public static final long NEVER = Long.MAX_VALUE / 2;
+    public static final long NEVER = ClientHistory.NEVER;
 
     /** More events than this at the speed of ordinary tasks mean that something spins. */
     private static final long MAX_EVENTS = 20_000_000;
