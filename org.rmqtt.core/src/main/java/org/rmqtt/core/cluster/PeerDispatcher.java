@@ -60,6 +60,16 @@ record PeerDispatcher(
     }
 
     @Override
+    public long retainedDeferred() {
+        return retainedCopies.deferred();
+    }
+
+    @Override
+    public int minReplicas() {
+        return inboxes.policy().minReplicas();
+    }
+
+    @Override
     public void onRetainedRepair(long fromNode, RetainedRepairProto step) {
         retained.onRepair(fromNode, step, retainedCopies);
     }

@@ -30,6 +30,7 @@ final class Frame {
     long acknowledged;
     long stream;
     boolean settles;
+    long retainedDeferred;
 
     /** The items in this range are accepted too, unless they are {@linkplain #isParked parked}; 0 if there is no range. */
     long rangeFirst;
@@ -112,6 +113,7 @@ final class Frame {
                 case FrameProto.RANGE_FIRST_FIELD_NUMBER -> rangeFirst = in.readInt64();
                 case FrameProto.RANGE_LAST_FIELD_NUMBER -> rangeLast = in.readInt64();
                 case FrameProto.PARKED_FIELD_NUMBER -> readParked(in);
+                case FrameProto.RETAINED_DEFERRED_FIELD_NUMBER -> retainedDeferred = in.readInt64();
                 case FrameProto.ITEMS_FIELD_NUMBER -> found(in);
                 default -> in.skipField(tag);
             }

@@ -9,7 +9,9 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -68,6 +70,7 @@ public final class LaneSet implements Forwarder {
     private final PickReports reports = new PickReports(this);
     private final RoomReports rooms;
     private final ItemIntake intake;
+    private final RetainedQuorum retainedQuorum;
 
     /** What commands have changed, in their order; the rest of the one that the loop has come to is in the next three. */
     private final Queue<Moves> untold = new ConcurrentLinkedQueue<>();
@@ -81,6 +84,9 @@ public final class LaneSet implements Forwarder {
 
     /** The full lanes that messages have met since {@link #takeCongestion}. */
     private final Set<OutLane> congested = new LinkedHashSet<>();
+
+    /** Whether a retained message has met a full {@link RetainedQuorum} since then. */
+    private boolean isQuorumCongested;
 
     private boolean flushScheduled;
     private long tickNanos;
@@ -99,6 +105,7 @@ public final class LaneSet implements Forwarder {
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(hub.env(), counters);
         this.rooms = new RoomReports(this, hub);
+        this.retainedQuorum = new RetainedQuorum(this, hub);
         this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
@@ -181,10 +188,27 @@ public final class LaneSet implements Forwarder {
         if (retained == null) {
             return;
         }
+        if (ticket != null) {
+            retainedQuorum.replicate(retained, index, ticket);
+            isQuorumCongested = retainedQuorum.isFull();
+            return;
+        }
         byte[] item = Items.retained(retained, index);
         for (NodeRef peer : hub.peers()) {
-            add(openLane(lifeOf(peer)), new Outgoing(item, index, ticket));
+            add(openLane(lifeOf(peer)), new Outgoing(item, index, null));
         }
+    }
+
+    /** Sends a change of a retained message; {@code onAccepted} learns whether that incarnation is certain to have stored it. */
+    void sendRetained(NodeRef peer, byte[] item, long index, @Nullable Ticket ticket, Consumer<Boolean> onAccepted) {
+        OutLane lane = openLane(lifeOf(peer));
+        if (!lane.peer().equals(peer)) {
+            onAccepted.accept(false);
+            return;
+        }
+        long deferred = lane.retainedDeferred();
+        LongConsumer taken = applied -> onAccepted.accept(lane.retainedDeferred() == deferred);
+        add(lane, new Outgoing(item, index, null, null, ticket, false, null, taken));
     }
 
     @Override
@@ -381,6 +405,15 @@ public final class LaneSet implements Forwarder {
 
     @Override
     public Congestion takeCongestion() {
+        Congestion ofLanes = takeLaneCongestion();
+        if (!isQuorumCongested) {
+            return ofLanes;
+        }
+        isQuorumCongested = false;
+        return awaitsAcks -> retainedQuorum.isFull() || ofLanes.holds(awaitsAcks);
+    }
+
+    private Congestion takeLaneCongestion() {
         if (congested.isEmpty()) {
             return Congestion.NONE;
         }
@@ -397,7 +430,8 @@ public final class LaneSet implements Forwarder {
 
     /** Whether nothing waits for an acknowledgement of another node. */
     public boolean isIdle() {
-        return out.values().stream().allMatch(OutLane::isEmpty)
+        return retainedQuorum.isIdle()
+                && out.values().stream().allMatch(OutLane::isEmpty)
                 && copies.values().stream().allMatch(OutLane::isEmpty)
                 && contents.values().stream().allMatch(OutLane::isEmpty);
     }
@@ -480,6 +514,7 @@ public final class LaneSet implements Forwarder {
             hub.heard(loop().index(), node, !isSilent);
         }
         in.values().forEach(InLane::tick);
+        retainedQuorum.tick();
         reports.flush();
     }
 
@@ -593,6 +628,7 @@ public final class LaneSet implements Forwarder {
         contents.clear();
         in.clear();
         kept.clear();
+        retainedQuorum.end();
     }
 
     // ---- receiving

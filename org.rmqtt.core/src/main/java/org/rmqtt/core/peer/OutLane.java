@@ -56,6 +56,7 @@ final class OutLane {
     private final Set<PickProto> rerouted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private long parkedBytes;
+    private long retainedDeferred;
     private long firstSent = 1;
     private long bytes;
     private long progressNanos;
@@ -103,6 +104,11 @@ final class OutLane {
         return stream;
     }
 
+    /** The peer's {@link PeerItems#retainedDeferred} at its last acknowledgement. */
+    long retainedDeferred() {
+        return retainedDeferred;
+    }
+
     boolean isEmpty() {
         return hasDeliveredAll() && parked.isEmpty();
     }
@@ -117,15 +123,15 @@ final class OutLane {
     }
 
     boolean isFull() {
-        return isOverLimit(unsent.size() + sent.size(), bytes - parkedBytes);
+        return isOverLimit(unsent.size() + sent.size(), bytes - parkedBytes, memory);
     }
 
     /** Parked items have the same limits, of their own. */
     boolean hasTooManyParked() {
-        return isOverLimit(parked.size(), parkedBytes);
+        return isOverLimit(parked.size(), parkedBytes, memory);
     }
 
-    private boolean isOverLimit(int items, long itsBytes) {
+    static boolean isOverLimit(int items, long itsBytes, LoopMemory memory) {
         return items >= MAX_ITEMS
                 || itsBytes >= MAX_BYTES
                 || itsBytes >= FREE_BYTES && memory.budget().isCrowded(Holder.LANES);
@@ -197,6 +203,7 @@ final class OutLane {
 
     /** The node has accepted everything up to a number, and perhaps a range behind that. */
     void acknowledged(Frame ack) {
+        retainedDeferred = Math.max(retainedDeferred, ack.retainedDeferred);
         boolean isAdjacent = ack.rangeFirst <= Math.max(firstSent, ack.acknowledged + 1);
         long upTo = isAdjacent ? Math.max(ack.acknowledged, ack.rangeLast) : ack.acknowledged;
         if (upTo >= firstSent || hasDeliveredAll()) {

@@ -532,6 +532,7 @@ public final class PeerHub implements PeerListener, StateObserver {
         byte[] frame = address(ack, to)
                 .setApplied(Math.max(applied(), stateIndex.getAsLong()))
                 .setSettles(true)
+                .setRetainedDeferred(items.retainedDeferred())
                 .build()
                 .toByteArray();
         return current != null && current.reply(nodeId, lane, frame);

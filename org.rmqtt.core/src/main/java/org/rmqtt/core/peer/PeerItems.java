@@ -32,6 +32,12 @@ public interface PeerItems {
         return false;
     }
 
+    /** How many of those changes this process could not store because of a full disk or a wrong clock. Their senders retry. */
+    long retainedDeferred();
+
+    /** How many nodes must fsync such a change before it is acknowledged. */
+    int minReplicas();
+
     /** A step of the anti-entropy of retained messages; on the lane's loop. */
     default void onRetainedRepair(long fromNode, RetainedRepairProto step) {}
 

@@ -1,6 +1,7 @@
 package org.rmqtt.core.peer;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
@@ -23,6 +24,7 @@ public final class RetainedCopies {
     private final Environment env;
     private final RetainedMessages retained;
     private final Counters counters;
+    private final AtomicLong deferred = new AtomicLong();
 
     /** Those of this node. */
     public RetainedCopies(Environment env, RetainedMessages retained, Counters counters) {
@@ -77,10 +79,16 @@ public final class RetainedCopies {
         return proto.build();
     }
 
+    /** See {@link PeerItems#retainedDeferred}. */
+    public long deferred() {
+        return deferred.get();
+    }
+
     /** Takes in a change of another node; {@code taken} gets its message if that is retained from now on. */
     public void merge(RetainedProto proto, Consumer<Message> taken) {
         if (isTooFarAhead(proto.getVersionTime())) {
             counters.add(Counter.RETAINED_TOO_FAR_AHEAD);
+            deferred.incrementAndGet();
             LOG.warn(
                     "Rejected the retained message for {} from node {}: that node's clock is more than a minute ahead",
                     proto.getTopic(),
@@ -90,7 +98,10 @@ public final class RetainedCopies {
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
             Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
-            if (retained.merge(copy) == RetainedMessages.Merged.TAKEN) {
+            RetainedMessages.Merged merged = retained.merge(copy);
+            if (merged == RetainedMessages.Merged.DEFERRED) {
+                deferred.incrementAndGet();
+            } else if (merged == RetainedMessages.Merged.TAKEN) {
                 counters.add(Counter.RETAINED_REPLICATED);
                 if (message != null) {
                     taken.accept(message);

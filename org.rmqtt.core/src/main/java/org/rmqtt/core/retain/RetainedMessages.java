@@ -66,6 +66,8 @@ public final class RetainedMessages {
     /** Whether some of them are withheld for want of memory or disk space. */
     private boolean isStarved;
 
+    private boolean lacksStorage;
+
     /** How many slots are doubtful. Each heartbeat asks for them, and must not walk the index for none. */
     private volatile int doubtful;
 
@@ -108,6 +110,8 @@ public final class RetainedMessages {
         TAKEN,
         /** It is newer than what was known, but this node cannot store its message. */
         REFUSED,
+        /** This node lacks the message of the topic until its disk has room. */
+        DEFERRED,
         /** It is not newer than what is known. */
         KNOWN
     }
@@ -136,6 +140,7 @@ public final class RetainedMessages {
     /** What there was no room for shows as missing again, and so others send it again. */
     private synchronized void askAgain() {
         isStarved = false;
+        lacksStorage = false;
         if (versions != null) {
             withheld.keySet().forEach(versions::forget);
             withheld.clear();
@@ -559,7 +564,7 @@ public final class RetainedMessages {
             RetainedSlot old = trie.slot(topic);
             Version theirs = new Version(copy.versionTime(), copy.versionNode(), message == null);
             if (!isNews(topic, old, theirs)) {
-                return Merged.KNOWN;
+                return lacksStorage && withheld.containsKey(topic) ? Merged.DEFERRED : Merged.KNOWN;
             }
             if (message != null && adopts(old, theirs, message.number(), message.createdMillis())) {
                 return Merged.TAKEN;
@@ -580,14 +585,16 @@ public final class RetainedMessages {
         } else {
             tell(current -> current.store(message));
         }
-        if (refusal != null) {
-            incidents.refused(refusal, message);
+        if (refusal == null) {
+            return Merged.TAKEN;
         }
-        return refusal == null ? Merged.TAKEN : Merged.REFUSED;
+        incidents.refused(refusal, message);
+        return refusal == RetainRefusal.STORAGE ? Merged.DEFERRED : Merged.REFUSED;
     }
 
     private void withhold(Message message, Version version, RetainRefusal refusal) {
         isStarved |= refusal != RetainRefusal.COUNT;
+        lacksStorage |= refusal == RetainRefusal.STORAGE;
         if (withheld.size() < MAX_WITHHELD || withheld.containsKey(message.topic())) {
             versions.put(message.topic(), version);
             withheld.put(message.topic(), RetainedSlot.expiryOf(message));

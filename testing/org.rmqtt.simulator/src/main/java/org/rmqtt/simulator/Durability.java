@@ -35,6 +35,7 @@ final class Durability {
     private final SimCluster cluster;
     private final List<SimClient> clients;
     private final History history;
+    private final RetainedCheck retained;
 
     /** The nodes that have ever synced each message. */
     private final Map<String, Set<Long>> synced = new HashMap<>();
@@ -43,6 +44,7 @@ final class Durability {
         this.history = new History(clients, timeline);
         this.cluster = cluster;
         this.clients = clients;
+        this.retained = new RetainedCheck(cluster, clients, timeline);
     }
 
     void watch() {
@@ -73,6 +75,10 @@ final class Durability {
         boolean mayHaveExpired = History.mayExpire(message)
                 && sent.acknowledgedMillis() >= sent.sentMillis() + 1000 * message.expirySeconds();
         if (disks < cluster.settings().policy().minReplicas() && !mayHaveExpired) {
+            if (retained.mustBeDurable(sent)) {
+                throw new AssertionError(
+                        "retained not durable: '" + message.text() + "' was acknowledged on " + disks + " disks");
+            }
             history.stillAwaiting(sent).ifPresent(subscriber -> {
                 throw new AssertionError("not durable: '" + message.text() + "' was acknowledged on " + disks
                         + " disks, before " + subscriber.id() + " had it");

@@ -18,6 +18,9 @@ final class RetainedCheck {
 
     private static final long REPLAY_MILLIS = 10_000;
 
+    /** The interval of the anti-entropy. */
+    private static final long REPAIR_MILLIS = 5000;
+
     private final SimCluster cluster;
     private final List<SimClient> clients;
     private final Timeline timeline;
@@ -67,10 +70,7 @@ final class RetainedCheck {
         for (int i = 0; i < TOPICS; i++) {
             String topic = PREFIX + i;
             String value = values.getOrDefault(topic, "");
-            List<Publication> writes = clients.stream()
-                    .flatMap(client -> client.publications().stream())
-                    .filter(sent -> sent.message().topic().equals(topic))
-                    .toList();
+            List<Publication> writes = writesTo(topic);
             List<Publication> binding = writes.stream().filter(this::isBinding).toList();
             boolean isCurrent = (value.isEmpty() && binding.isEmpty())
                     || writes.stream()
@@ -90,17 +90,38 @@ final class RetainedCheck {
     }
 
     /**
-     * Whether a write must last. At its acknowledgement only one node has synced it, so it may be lost with that node's disk. A node
-     * that is short of memory may refuse it, which is counted and logged.
+     * Whether a write must last. A node that is short of memory may refuse it, which is counted and logged.
      */
     private boolean isBinding(Publication write) {
         return write.isAcknowledged()
                 && !timeline.has(Event.RETAINED_REFUSAL, Timeline.ANY_NODE, write.sentMillis(), timeline.now())
-                && !timeline.has(
-                        Event.DISK_LOSS,
-                        write.isRetransmitted() ? Timeline.ANY_NODE : write.acknowledgingNode(),
-                        write.sentMillis(),
-                        timeline.settledAfter(write.acknowledgedMillis()));
+                && disksLostBeforeRepair(write)
+                        < Math.max(2, cluster.settings().policy().minReplicas());
+    }
+
+    /** {@link FaultBudget} spaces the losses of disks by the repair of sessions, which may end before that of retained messages. */
+    private long disksLostBeforeRepair(Publication write) {
+        long repaired = timeline.settledAfter(write.acknowledgedMillis()) + REPAIR_MILLIS;
+        return cluster.nodes().stream()
+                .filter(node -> timeline.has(Event.DISK_LOSS, node.id(), write.sentMillis(), repaired))
+                .count();
+    }
+
+    /** Whether a message that has just been acknowledged must be on disk. A concurrent write to its topic may be there instead. */
+    boolean mustBeDurable(Publication write) {
+        timeline.sampleCounters();
+        return write.message().retain()
+                && write.message().length() > 0
+                && isBinding(write)
+                && writesTo(write.message().topic()).stream()
+                        .allMatch(other -> other.equals(write) || supersedes(write, other));
+    }
+
+    private List<Publication> writesTo(String topic) {
+        return clients.stream()
+                .flatMap(client -> client.publications().stream())
+                .filter(sent -> sent.message().topic().equals(topic))
+                .toList();
     }
 
     /** Versions are timestamps, so a wrong clock can reverse the order of two writes unless the second node has seen the first. */

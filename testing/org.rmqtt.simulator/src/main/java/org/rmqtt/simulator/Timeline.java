@@ -106,6 +106,11 @@ final class Timeline implements FaultTimeline {
         cluster.scheduler().afterMillis(SAMPLE_MILLIS, this::sample);
     }
 
+    /** For a check that cannot wait for the next sample. */
+    void sampleCounters() {
+        cluster.nodes().forEach(this::sampleCounters);
+    }
+
     private void sampleCounters(SimNode node) {
         sampleCounter(node, Counter.DROPPED_MEMORY, Event.MEMORY_DROP);
         sampleCounter(node, Counter.RETAINED_REFUSED_MEMORY, Event.RETAINED_REFUSAL);

@@ -227,6 +227,11 @@ public final class InboxMover implements StateObserver, Inboxes {
         rests = isResting;
     }
 
+    /** The policy in effect; any thread. */
+    public ReplicaPolicy policy() {
+        return policy;
+    }
+
     /** Sets how many replicas the inboxes of this node need; the cluster's thread. */
     public void setPolicy(ReplicaPolicy newPolicy) {
         if (!newPolicy.equals(policy)) {

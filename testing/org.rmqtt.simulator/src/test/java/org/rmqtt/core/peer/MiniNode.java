@@ -323,6 +323,16 @@ final class MiniNode implements PeerItems {
     }
 
     @Override
+    public long retainedDeferred() {
+        return 0;
+    }
+
+    @Override
+    public int minReplicas() {
+        return 1;
+    }
+
+    @Override
     public void onCopies(CopiesProto copies, Runnable applied) {
         // nothing is kept here
         applied.run();

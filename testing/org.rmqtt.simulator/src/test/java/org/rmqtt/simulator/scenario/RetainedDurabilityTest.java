@@ -1,0 +1,132 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNode;
+
+/** A retained message or its deletion is acknowledged only when {@code min_replicas} nodes have fsynced it. */
+class RetainedDurabilityTest extends ClusterScenario {
+    private static final long BEYOND_TIMEOUTS_MILLIS = 20_000;
+    private static final int LARGE = 1_000_000;
+
+    private SimClient publisher;
+
+    private void start(ReplicaPolicy policy) {
+        SimCluster.Settings usual = SimCluster.Settings.of(3);
+        create(1, new SimCluster.Settings(3, usual.downTimeout(), 24 << 20, usual.journalBytes(), policy))
+                .start();
+        publisher = clean("publisher", 1);
+        retain("old", 0);
+        awaitAcknowledgement();
+        settle();
+    }
+
+    private void retain(String text, int size) {
+        publisher.publish(new SimClient.Published("r", text, QoS.AT_LEAST_ONCE, true, size));
+    }
+
+    private void awaitAcknowledgement() {
+        until("the message is acknowledged", publisher::isQuiet);
+    }
+
+    private void expectNoAcknowledgement() {
+        assertThat(cluster.scheduler().runUntil(publisher::isQuiet, BEYOND_TIMEOUTS_MILLIS))
+                .as("acknowledged")
+                .isFalse();
+    }
+
+    /** At the PUBACK, all nodes lose power and the publisher's node loses its disk. */
+    private void expectToSurvive(String text) {
+        awaitAcknowledgement();
+        cluster.expectDamage();
+        for (SimNode node : cluster.nodes()) {
+            node.losePower();
+            node.disk().setSlow(0);
+            node.disk().setFull(false);
+        }
+        cluster.node(1).disk().wipe();
+        cluster.start();
+        cluster.scheduler().runFor(BEYOND_TIMEOUTS_MILLIS);
+        for (SimNode node : cluster.nodes()) {
+            assertThat(runtime(node.id()).retained("r", 0, 1))
+                    .map(message -> SimClient.text(message.payload()))
+                    .isEqualTo(text.isEmpty() ? List.of() : List.of(text));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"new", ""})
+    void itWaitsForASecondDiskButNotForAThird(String text) {
+        start(ReplicaPolicy.DEFAULT);
+        cluster.node(2).disk().setFull(true);
+        cluster.node(3).disk().setFull(true);
+        retain(text, 0);
+        expectNoAcknowledgement();
+        cluster.node(3).disk().setFull(false);
+        expectToSurvive(text);
+    }
+
+    @Test
+    void anIsolatedNodeWaitsUntilItHasRejoined() {
+        start(ReplicaPolicy.DEFAULT);
+        Runnable heal = cluster.partition(List.of(1L));
+        retain("new", 0);
+        expectNoAcknowledgement();
+        heal.run();
+        expectToSurvive("new");
+    }
+
+    @Test
+    void aNodeThatStartsLaterCompletesTheQuorum() {
+        start(new ReplicaPolicy(3, 3));
+        terminate(3);
+        retain("new", 0);
+        expectNoAcknowledgement();
+        cluster.node(3).start();
+        expectToSurvive("new");
+    }
+
+    @Test
+    void aNodeThatHadNoRoomForTheMessageDoesNotCount() {
+        start(ReplicaPolicy.DEFAULT);
+        terminate(3);
+        cluster.node(2).disk().setFull(true);
+        retain("reveals that the disk is full", 0);
+        settle();
+        publisher.publish(new SimClient.Published("other", "uses the overdraft", QoS.AT_LEAST_ONCE, true, LARGE));
+        retain("exceeds the overdraft", LARGE);
+        until("node 2 refuses it", () -> runtime(2).counters().get("retained.refused.storage") > 0);
+        cluster.node(2).disk().setFull(false);
+        expectToSurvive("exceeds the overdraft");
+    }
+
+    @Test
+    void oneDiskIsEnoughIfThePolicySaysSo() {
+        start(new ReplicaPolicy(2, 1));
+        cluster.partition(List.of(1L));
+        retain("new", 0);
+        awaitAcknowledgement();
+    }
+
+    @Test
+    void pendingMessagesAreBounded() {
+        start(new ReplicaPolicy(3, 3));
+        terminate(3);
+        long before = runtime(2).counters().get("retained.replicated");
+        for (int i = 0; i < 8; i++) {
+            retain("m" + i, LARGE);
+            settle();
+        }
+        assertThat(runtime(2).counters().get("retained.replicated") - before).isBetween(2L, 5L);
+        cluster.node(3).start();
+        awaitAcknowledgement();
+    }
+}
