@@ -96,6 +96,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private ClientInfo client;
     private Origin origin;
     private long keepAliveNanos;
+
+    /** When the broker last began to read: the time for which it had paused the connection does not count as silence. */
+    private long resumedNanos;
+
     private long sessionExpirySeconds;
     private int willBytes;
     private boolean connectedWithoutExpiry;
@@ -273,6 +277,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         boolean held = (holds & reason.bit()) != 0;
         holds &= ~reason.bit();
         if (held && holds == 0 && isOpen()) {
+            resumedNanos = context().env().nanoTime();
             connection.resumeReading();
         }
     }
@@ -541,6 +546,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         session = itsSession;
         client = itsClient;
         keepAliveNanos = keepAlive;
+        resumedNanos = context.env().nanoTime();
         sessionExpirySeconds = expirySeconds;
         connectedWithoutExpiry = expirySeconds == 0 && itsClient.version().isV5();
         origin = new Origin(
@@ -594,7 +600,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             if (isLate(now)) {
                 context.loop().afterInput(this::endIfLate);
             }
-            long left = keepAliveNanos - (now - connection.lastReadNanos());
+            long left = keepAliveNanos - silentNanos(now);
             context.loop().schedule(this::watch, Math.max(left, LEAST_WATCH_NANOS), TimeUnit.NANOSECONDS);
         }
     }
@@ -603,7 +609,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private boolean isLate(long nowNanos) {
         boolean heldByBroker = (holds & ~Hold.UNWRITABLE.bit()) != 0
                 || throttle != null && -throttle.waitNanos(nowNanos) < keepAliveNanos;
-        return !heldByBroker && keepAliveNanos > 0 && nowNanos - connection.lastReadNanos() > keepAliveNanos;
+        return !heldByBroker && keepAliveNanos > 0 && silentNanos(nowNanos) > keepAliveNanos;
+    }
+
+    private long silentNanos(long nowNanos) {
+        return Math.min(nowNanos - connection.lastReadNanos(), nowNanos - resumedNanos);
     }
 
     /** If the whole process has stood still, what came meanwhile has been read by now. */
