@@ -1,6 +1,6 @@
 package org.rmqtt.core.inbox;
 
-import java.util.List;
+import java.util.Map;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -158,11 +158,11 @@ public final class Inbox {
         }
     }
 
-    /** An entry for a QoS 2 message that the client had received before the session became persistent. */
-    public InboxEntry released(int packetId) {
+    /** An entry for a QoS 2 message of which only the PUBREL is left; {@code record} is the one that the message had, or 0. */
+    public InboxEntry released(int packetId, long record) {
         InboxEntry entry = new InboxEntry(this, null, QoS.EXACTLY_ONCE, false, null, null, null);
         entry.place(packetId, 0);
-        entry.received(() -> {});
+        entry.received(record, () -> {});
         return entry;
     }
 
@@ -214,9 +214,9 @@ public final class Inbox {
         return unloaded != null && !unloaded.isEmpty();
     }
 
-    /** The packet identifiers of those that have been dropped since the last call. */
-    public List<Integer> takeDroppedInflight() {
-        return unloaded == null || !log.isOpen() ? List.of() : unloaded.takeDropped(log.records());
+    /** The packet identifiers of those that have been dropped since the last call, by record. */
+    public Map<Long, Integer> takeDroppedInflight() {
+        return unloaded == null || !log.isOpen() ? Map.of() : unloaded.takeDropped(log.records());
     }
 
     /** Tells the next primary which retained messages are still pending for the client. */

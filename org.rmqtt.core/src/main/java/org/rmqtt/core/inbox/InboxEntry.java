@@ -218,8 +218,11 @@ public final class InboxEntry implements LoopJournal.Pending, EntryRecord, Runna
 
     /** PUBREC has arrived: replaces the message with its packet identifier, and runs an action when that is committed. */
     public void received(Runnable whenCommitted) {
+        received(record, whenCommitted);
+    }
+
+    void received(long before, Runnable whenCommitted) {
         InboxLog log = inbox.log();
-        long before = record;
         long number = filterNumber();
         record = log.append(new Released(packetId, number, before));
         log.drop(before);

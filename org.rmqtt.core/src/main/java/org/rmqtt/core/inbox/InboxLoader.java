@@ -225,7 +225,9 @@ public final class InboxLoader {
                     released.add(InboxEntry.released(inbox, number, record.getReleased()));
                     // a replica gets the drops of a change after all its records, and may have been cut off in between
                     log.drop(record.getReleased().getEntry());
-                    releasedIds.add(record.getReleased().getPacketId());
+                    if (record.getReleased().getEntry() == 0) {
+                        releasedIds.add(record.getReleased().getPacketId());
+                    }
                     if (record.getReleased().getNumber() != 0) {
                         inbox.duplicates().add(record.getReleased().getNumber(), log);
                     }
@@ -304,7 +306,7 @@ public final class InboxLoader {
             if (isOutOfOrder || index.isBySharedSubscription(i)) {
                 inbox.excludeFromCheckpoints(highest);
             }
-            boolean isReleased = !releasedIds.isEmpty() && log.records().get(number) == null;
+            boolean isReleased = !released.isEmpty() && log.records().get(number) == null;
             if (isReleased || (place < mayBeSent && index.isQos2(i) && releasedIds.contains(index.packetId(i)))) {
                 // a crash came between the record of the PUBREC, which earlier releases wrote without the entry's
                 // number, and the drop

@@ -1,7 +1,6 @@
 package org.rmqtt.core.inbox;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /**
@@ -25,13 +24,11 @@ final class UnloadedInflight {
         return packetIdsByRecord.isEmpty();
     }
 
-    /** Removes the entries whose records are gone, and returns their packet identifiers. */
-    List<Integer> takeDropped(RecordSet records) {
-        List<Long> dropped = packetIdsByRecord.keySet().stream()
-                .filter(record -> records.get(record) == null)
-                .toList();
-        List<Integer> packetIds = dropped.stream().map(packetIdsByRecord::get).toList();
-        dropped.forEach(packetIdsByRecord::remove);
-        return packetIds;
+    /** Removes the entries whose records are gone, and returns their packet identifiers by record. */
+    Map<Long, Integer> takeDropped(RecordSet records) {
+        Map<Long, Integer> dropped = new LinkedHashMap<>(packetIdsByRecord);
+        dropped.keySet().removeIf(record -> records.get(record) != null);
+        packetIdsByRecord.keySet().removeAll(dropped.keySet());
+        return dropped;
     }
 }

@@ -33,6 +33,12 @@ final class Inflight {
 
     InflightState state = InflightState.SENT;
     long sentNanos;
+
+    /** Its position in the order of sending. Packet identifiers wrap, and so do not give that order. */
+    long sequence;
+
+    /** Whether it comes from recovery, so that its age is unknown. */
+    boolean isRecovered;
     /** Whether it counts against the receive maximum of the present connection. */
     boolean counts;
 

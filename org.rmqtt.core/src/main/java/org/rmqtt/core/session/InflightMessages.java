@@ -55,12 +55,17 @@ public final class InflightMessages {
     }
 
     int nextPacketId() {
-        return window.nextId();
+        return window.nextId(maxPacketId());
+    }
+
+    /** 65,535, except in the simulator. */
+    private int maxPacketId() {
+        return Math.max(capacity, session().context().env().batchLimit(OutboundWindow.IDS));
     }
 
     /** Nobody knows which packet identifiers the client still holds. */
     void randomizePacketIds() {
-        window.beginAnywhere(session().context().env());
+        window.beginAnywhere(session().context().env(), maxPacketId());
     }
 
     /** Whether the window has room for one more message. */
@@ -102,8 +107,13 @@ public final class InflightMessages {
         quota--;
     }
 
-    /** Entries have been dropped from the inbox. */
+    /** Queued entries have been dropped from the inbox. */
     void entriesDropped(int count) {
+        window.skip(count);
+        countDrops(count);
+    }
+
+    private void countDrops(int count) {
         uncommittedDrops = (char) Math.min(Character.MAX_VALUE, (long) uncommittedDrops + count);
         if (outbound.feed() == null && session().inbox().hasUnloadedInflight()) {
             session().loop().execute(this::releaseDropped);
@@ -113,15 +123,15 @@ public final class InflightMessages {
     /** Sends PUBREL for dropped QoS 2 messages that the client may have received before a restart. */
     private void releaseDropped() {
         Inbox inbox = session().inbox();
-        for (int packetId : inbox.takeDroppedInflight()) {
+        inbox.takeDroppedInflight().forEach((record, packetId) -> {
             if (window.makePlace(packetId)) {
-                Inflight inflight = OutboundContent.inflightOf(inbox.released(packetId));
+                Inflight inflight = OutboundContent.inflightOf(inbox.released(packetId, record));
                 inflight.state = InflightState.RELEASED;
                 inflight.isReleasing = true;
                 window.add(inflight);
                 inbox.whenCommitted(() -> released(inflight));
             }
-        }
+        });
     }
 
     /**
@@ -396,7 +406,11 @@ public final class InflightMessages {
         window.remove(inflight);
         outbound.memory().settled(inflight);
         if (inflight.stored != null) {
-            entriesDropped(inflight.state == InflightState.RELEASED ? 0 : 1);
+            countDrops(inflight.state == InflightState.RELEASED ? 0 : 1);
+            if (window.mayBeLapped(inflight, maxPacketId())) {
+                // recovery finds nothing in flight from a repeated identifier on, so QoS 2 waits for this drop
+                uncommittedDrops = Character.MAX_VALUE;
+            }
             inflight.stored.settle();
         }
     }

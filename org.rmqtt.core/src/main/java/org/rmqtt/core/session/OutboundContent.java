@@ -47,10 +47,7 @@ record OutboundContent(Outbound outbound) {
             released.isReleasing = !entry.maySend(() -> inflight().released(released));
             sent.add(released);
         }
-        int inFlight = content.sent();
-        while (inFlight > 0 && content.entries().get(inFlight - 1).packetId() == 0) {
-            inFlight--;
-        }
+        int inFlight = countInFlight(content);
         int place = 0;
         for (InboxEntry entry : content.entries()) {
             boolean mayBeSent = place++ < inFlight;
@@ -89,6 +86,23 @@ record OutboundContent(Outbound outbound) {
         }
     }
 
+    /** How many of the oldest entries may have been sent. One that repeats a packet identifier waits for it, and so do all behind it. */
+    private static int countInFlight(RecoveredContent content) {
+        Set<Integer> packetIds = new HashSet<>();
+        content.released().forEach(entry -> packetIds.add(entry.packetId()));
+        int count = 0;
+        for (int i = 0; i < content.sent(); i++) {
+            int packetId = content.entries().get(i).packetId();
+            if (packetId != 0) {
+                if (!packetIds.add(packetId)) {
+                    break;
+                }
+                count = i + 1;
+            }
+        }
+        return count;
+    }
+
     static Inflight inflightOf(InboxEntry entry) {
         Inflight inflight = new Inflight(
                 entry.packetId(), entry.message(), entry.qos(), entry.retain(), entry.subscriptionIds(), entry.share());
@@ -111,7 +125,7 @@ record OutboundContent(Outbound outbound) {
         }
         for (Inflight sent : window().inOrder()) {
             if (sent.stored == null && sent.state == InflightState.RELEASED) {
-                sent.stored = inbox.released(sent.packetId);
+                sent.stored = inbox.released(sent.packetId, 0);
             } else if (sent.stored == null && sent.ofQueue == null) {
                 sent.stored = inbox.hold(sent.message, sent.qos, sent.retain, sent.subscriptionIds, sent.share);
                 inbox.append(sent.stored, sent.packetId, true);

@@ -11,7 +11,8 @@ import org.rmqtt.core.env.Environment;
  * is as large as twice what was ever under way at once, 4 to 65,536 places. Confined to the session's loop.
  */
 final class OutboundWindow {
-    private static final int IDS = 65_535;
+    static final int IDS = 65_535;
+
     private static final int FIRST_SIZE = 4;
     private static final int MAX_SIZE = 65_536;
 
@@ -19,17 +20,23 @@ final class OutboundWindow {
     private int size;
     private int lastId;
 
+    /** Counts the messages that were sent or dropped. */
+    private long sequence;
+
     int size() {
         return size;
     }
 
-    /** The next free identifier; it counts as used only with {@link #add}. There must be fewer than 65,535 entries. */
-    int nextId() {
+    /**
+     * The next identifier up to {@code maxId} that is not in flight, or simply the next one if all are. A persistent session assigns
+     * identifiers when it queues messages, so they repeat in a long queue; see {@link #makePlace}.
+     */
+    int nextId(int maxId) {
         while (true) {
-            int id = lastId == IDS ? 1 : lastId + 1;
+            int id = lastId >= maxId ? 1 : lastId + 1;
             lastId = id;
             Inflight occupant = ring[id & ring.length - 1];
-            if (occupant == null) {
+            if (occupant == null || size >= maxId) {
                 return id;
             }
             if (occupant.packetId != id && ring.length < MAX_SIZE && size * 2 >= ring.length) {
@@ -52,8 +59,20 @@ final class OutboundWindow {
     }
 
     void add(Inflight inflight) {
+        inflight.sequence = ++sequence;
         ring[inflight.packetId & ring.length - 1] = inflight;
         size++;
+    }
+
+    /** Queued messages have been dropped, each of which may have used an identifier. */
+    void skip(int messages) {
+        sequence += messages;
+    }
+
+    /** Whether the identifiers may have wrapped since a message got its own, so that one of the next queued messages has the same. */
+    boolean mayBeLapped(Inflight inflight, int maxId) {
+        // nextId skips up to half of them, and the rest of the margin is for the window
+        return inflight.isRecovered || sequence - inflight.sequence > maxId / 4;
     }
 
     /** The entry of an identifier, or null. */
@@ -75,7 +94,7 @@ final class OutboundWindow {
                 entries.add(inflight);
             }
         }
-        entries.sort(Comparator.comparingInt(entry -> Math.floorMod(entry.packetId - lastId - 1, IDS)));
+        entries.sort(Comparator.comparingLong(entry -> entry.sequence));
         return entries;
     }
 
@@ -83,9 +102,9 @@ final class OutboundWindow {
      * Begins somewhere, unless an identifier has been given. A client keeps those of unfinished QoS 2 messages and would take
      * new ones with them for repeats; whoever begins at 1 each time meets them soon.
      */
-    void beginAnywhere(Environment env) {
+    void beginAnywhere(Environment env, int maxId) {
         if (lastId == 0) {
-            lastId = 1 + env.randomInt(IDS);
+            lastId = 1 + env.randomInt(maxId);
         }
     }
 
@@ -100,9 +119,10 @@ final class OutboundWindow {
             lastId = newLastId;
         }
         for (Inflight inflight : entries) {
-            while (ring[inflight.packetId & ring.length - 1] != null) {
-                grow();
+            if (!makePlace(inflight.packetId)) {
+                throw new IllegalStateException("packet identifier " + inflight.packetId + " is in flight twice");
             }
+            inflight.isRecovered = true;
             add(inflight);
         }
     }

@@ -24,7 +24,7 @@ class OutboundWindowTest {
         int most = 1 + random.nextInt(200);
         for (int step = 0; step < 5000; step++) {
             if (model.size() < most && random.nextInt(5) < 3) {
-                int id = window.nextId();
+                int id = window.nextId(OutboundWindow.IDS);
                 assertThat(id).isBetween(1, 65_535);
                 assertThat(model).doesNotContainKey(id);
                 Inflight inflight = entry(id);
@@ -44,16 +44,16 @@ class OutboundWindowTest {
     @Test
     void identifiersWrapPast65535AndSkipTheOnesInUse() {
         OutboundWindow window = new OutboundWindow();
-        Inflight first = entry(window.nextId());
+        Inflight first = entry(window.nextId(OutboundWindow.IDS));
         window.add(first);
         int last = 0;
         while (last < 65_535) {
-            last = window.nextId();
+            last = window.nextId(OutboundWindow.IDS);
             Inflight passing = entry(last);
             window.add(passing);
             window.remove(passing);
         }
-        assertThat(window.nextId()).isNotEqualTo(1).isLessThan(65_535);
+        assertThat(window.nextId(OutboundWindow.IDS)).isNotEqualTo(1).isLessThan(65_535);
         assertThat(window.get(1)).isSameAs(first);
     }
 
@@ -61,12 +61,15 @@ class OutboundWindowTest {
     void holdsAsManyAsAReceiveMaximumAllows() {
         OutboundWindow window = new OutboundWindow();
         for (int i = 0; i < 65_535; i++) {
-            window.add(entry(window.nextId()));
+            window.add(entry(window.nextId(OutboundWindow.IDS)));
         }
         assertThat(window.size()).isEqualTo(65_535);
         assertThat(window.inOrder())
                 .extracting(e -> e.packetId)
                 .startsWith(1, 2, 3)
                 .endsWith(65_535);
+        assertThat(window.makePlace(window.nextId(OutboundWindow.IDS)))
+                .as("a queued message gets an identifier, and waits for it")
+                .isFalse();
     }
 }
