@@ -50,6 +50,7 @@ final class History {
         return persistentSubscribers()
                 .filter(client -> !client.hasReceived(sent.message().text())
                         && client.subscriptionHistory().stream().anyMatch(period -> covers(period, sent)))
+                .filter(client -> !timeline.mayHaveOverflowed(client.id(), ClientHistories.publication(sent)))
                 .findFirst();
     }
 

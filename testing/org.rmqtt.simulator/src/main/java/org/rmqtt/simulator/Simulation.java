@@ -67,6 +67,7 @@ public final class Simulation {
         this.scheduler = cluster.scheduler();
         this.timeline = new Timeline(cluster);
         this.workload = new Workload(cluster, dice.split());
+        timeline.setOverflows(new QueueOverflows(workload, timeline)::mayHaveDropped);
         List<FaultKind> swarm = Draws.swarm(dice, kinds, cluster.nodes().size());
         this.budget = new FaultBudget(cluster, timeline);
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
@@ -89,6 +90,7 @@ public final class Simulation {
             cluster.start();
             workload.connect();
             awaitSteadyState();
+            LatencyCheck.run(cluster);
             IsolationProbe probe =
                     new IsolationProbe(cluster, timeline, dice.pick(cluster.nodes()), dice.pick(cluster.nodes()));
             probe.start();
@@ -96,6 +98,11 @@ public final class Simulation {
             probe.stop();
             judge();
             probe.violation().ifPresent(Simulation::fail);
+            KeepAliveCheck.violation(
+                            workload.clients(),
+                            timeline,
+                            cluster.settings().downTimeout().toMillis())
+                    .ifPresent(Simulation::fail);
             if (BrokenLinkCheck.appliesTo(cluster.settings()) && dice.oneIn(2)) {
                 awaitSteadyState();
                 new BrokenLinkCheck(cluster, workload, dice).run();

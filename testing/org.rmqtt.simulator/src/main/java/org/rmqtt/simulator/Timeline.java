@@ -3,9 +3,11 @@ package org.rmqtt.simulator;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.simulator.kernel.SimProcess;
+import org.rmqtt.simulator.world.Coverage;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.state.Command;
@@ -39,6 +41,10 @@ final class Timeline implements FaultTimeline {
         WRONG_CLOCK,
         /** It has dropped and counted a queued message for lack of memory. */
         MEMORY_DROP,
+        /** It has dropped and counted a message because a queue was full. */
+        QUEUE_DROP,
+        /** It has closed a silent connection. */
+        KEEP_ALIVE_TIMEOUT,
         /** It has refused and counted a retained message for lack of memory. */
         RETAINED_REFUSAL
     }
@@ -57,8 +63,19 @@ final class Timeline implements FaultTimeline {
     /** The samples in which a node was unhealthy or a link was broken. */
     private final BitSet unsteady = new BitSet();
 
+    private BiPredicate<String, ClientHistory.Publication> overflows = (clientId, sent) -> false;
+
     Timeline(SimCluster cluster) {
         this.cluster = cluster;
+    }
+
+    void setOverflows(BiPredicate<String, ClientHistory.Publication> newOverflows) {
+        overflows = newOverflows;
+    }
+
+    /** See {@link QueueOverflows}. */
+    boolean mayHaveOverflowed(String clientId, ClientHistory.Publication sent) {
+        return overflows.test(clientId, sent);
     }
 
     void start() {
@@ -113,6 +130,8 @@ final class Timeline implements FaultTimeline {
 
     private void sampleCounters(SimNode node) {
         sampleCounter(node, Counter.DROPPED_MEMORY, Event.MEMORY_DROP);
+        sampleCounter(node, Counter.DROPPED_QUEUE_FULL, Event.QUEUE_DROP);
+        sampleCounter(node, Counter.KEEP_ALIVE_TIMEOUT, Event.KEEP_ALIVE_TIMEOUT);
         sampleCounter(node, Counter.RETAINED_REFUSED_MEMORY, Event.RETAINED_REFUSAL);
     }
 
@@ -121,6 +140,7 @@ final class Timeline implements FaultTimeline {
         long value = broker == null ? 0 : broker.counters().sum(counter);
         if (value > 0 && !Long.valueOf(value).equals(counts.put(new Count(node.process(), counter), value))) {
             add(event, node.id());
+            cluster.coverage().add(Coverage.counted(counter));
         }
     }
 
@@ -166,7 +186,7 @@ final class Timeline implements FaultTimeline {
     @Override
     public boolean hasReportedDrop(ClientHistory subscriber, int session, ClientHistory.Publication sent) {
         if (subscriber.persistence() != ClientHistory.Persistence.CLEAN) {
-            return false;
+            return mayHaveOverflowed(subscriber.id(), sent);
         }
         ClientHistory.Connection connection = subscriber.firstConnectionOf(session);
         return has(Event.MEMORY_DROP, connection.node(), sent.sentMillis(), connection.endMillis());

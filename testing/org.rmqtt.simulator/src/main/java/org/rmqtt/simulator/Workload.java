@@ -3,6 +3,7 @@ package org.rmqtt.simulator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.kernel.Dice;
@@ -35,6 +36,7 @@ final class Workload {
     /** Clean clients that have connected to all nodes at once, with one identifier for each list. */
     private final List<List<SimClient>> rivals = new ArrayList<>();
 
+    private final List<SimClient> lossyClients = new ArrayList<>();
     private final int maxPayload;
     private boolean isActive;
     private int messages;
@@ -146,6 +148,9 @@ final class Workload {
         for (int i = dice.oneIn(2) ? 0 : dice.between(2, 3); i > 0; i--) {
             add("member" + i, false).subscribe("$share/g/t/#", QoS.EXACTLY_ONCE);
         }
+        if (dice.oneIn(2)) {
+            addShortQueue(dice.oneIn(3) ? WhenFull.REJECT : WhenFull.DROP_OLDEST);
+        }
         for (int i = dice.between(2, 4); i > 0; i--) {
             SimClient publisher = add("pub" + i, i > 1 && dice.oneIn(4));
             publishers.add(newest());
@@ -157,10 +162,30 @@ final class Workload {
         }
     }
 
+    /** Adds a subscriber whose queue fills up. The other queues have room for everything. */
+    private void addShortQueue(WhenFull policy) {
+        cluster.nodes()
+                .forEach(node -> node.onBoot(() -> node.broker().registry().setWhenFull(policy)));
+        SimClient subscriber = add("bounded", false).withMaxQueued(dice.pick(List.of(2, 10, 50)));
+        subscriber.subscribe("t/#", dice.pick(RELIABLE));
+        newest().isSleeper = dice.oneIn(2);
+        if (policy == WhenFull.DROP_OLDEST) {
+            lossyClients.add(subscriber);
+        }
+    }
+
+    /** The subscribers whose queues may drop messages. */
+    List<SimClient> lossyClients() {
+        return lossyClients;
+    }
+
     private SimClient add(String id, boolean isClean) {
         SimClient client = new SimClient(cluster, id, isClean);
         if (dice.oneIn(2)) {
             client.withMqtt5(dice.pick(List.of(4, 16, 65_535)));
+        }
+        if (dice.oneIn(2)) {
+            client.withKeepAlive(dice.pick(List.of(1, 2, 5)));
         }
         adopt(client);
         return client;

@@ -3,6 +3,7 @@ package org.rmqtt.simulator.world;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.Set;
 import java.util.TreeSet;
+import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.wire.ContentsProto;
 import org.rmqtt.wire.FrameProto;
@@ -28,11 +29,22 @@ public final class Coverage {
     /** A publisher has received the reason code Quota exceeded. */
     public static final String REFUSAL = "[message refused with 0x97]";
 
+    /** A broker has used a packet identifier twice on one connection. */
+    public static final String PACKET_ID_WRAP = "[packet identifiers wrapped]";
+
+    /** The order of two retransmissions was checked. */
+    public static final String RETRANSMISSIONS = "[several messages retransmitted]";
+
     private static final String CLIENT_PREFIX = "clientid=";
 
     private final Set<String> reached = new TreeSet<>();
 
     Coverage() {}
+
+    /** The path on which a broker increments a counter. */
+    public static String counted(Counter counter) {
+        return "[counted " + counter.name() + "]";
+    }
 
     /** Records that a path was reached. */
     public void add(String path) {

@@ -14,7 +14,7 @@ public final class Publication {
     private long lastReadMillis;
     private long acknowledgedMillis = NEVER;
     private long acknowledgingNode;
-    private boolean isRetransmitted;
+    private int transmissions = 1;
     private boolean isRefused;
     private boolean wasRefusable;
     private boolean mayHaveMissedRefusal;
@@ -28,14 +28,14 @@ public final class Publication {
         this.lastReadMillis = sentMillis;
     }
 
-    /** A broker has read it; {@code isRefusable} if its storage was unwritable, and the protocol has reason codes. */
+    /** A broker has read it; {@code isRefusable} if its storage was unwritable or a queue was full, and the protocol has reason codes. */
     void onRead(long millis, boolean isRefusable) {
         wasRefusable |= isRefusable;
         lastReadMillis = millis;
     }
 
     void onRetransmitted() {
-        isRetransmitted = true;
+        transmissions++;
         mayHaveMissedRefusal |= wasRefusable;
     }
 
@@ -95,7 +95,12 @@ public final class Publication {
 
     /** Whether it was sent on more than one connection. */
     public boolean isRetransmitted() {
-        return isRetransmitted;
+        return transmissions > 1;
+    }
+
+    /** How often it was sent. */
+    public int transmissions() {
+        return transmissions;
     }
 
     /** Whether a broker has refused it with a reason code. An earlier transmission may have been delivered all the same. */
@@ -103,7 +108,7 @@ public final class Publication {
         return isRefused;
     }
 
-    /** Whether a broker with unwritable storage has read it from a connection that ended before the answer arrived. */
+    /** Whether a broker with unwritable storage or a full queue has read it from a connection that ended before the answer arrived. */
     public boolean mayHaveMissedRefusal() {
         return mayHaveMissedRefusal;
     }

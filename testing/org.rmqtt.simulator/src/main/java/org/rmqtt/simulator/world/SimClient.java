@@ -22,6 +22,7 @@ import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.Connect;
 import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.packet.PingReq;
 import org.rmqtt.api.packet.Property;
 import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
@@ -45,6 +46,12 @@ public final class SimClient {
     /** In seconds; longer than any run. */
     private static final long LONG_SESSION_EXPIRY = 7200;
 
+    /** This client gives a broker no cause for these. */
+    private static final Set<ReasonCode> BLAMING = Set.of(ReasonCode.KEEP_ALIVE_TIMEOUT, ReasonCode.PROTOCOL_ERROR);
+
+    /** More than a run publishes. */
+    private static final int LONG_QUEUE = 20_000;
+
     private final SimCluster cluster;
     private final Dice dice;
     private final String id;
@@ -53,7 +60,9 @@ public final class SimClient {
     private final Queue<Published> backlog = new ArrayDeque<>();
     private final Map<Integer, Outgoing> inFlight = new LinkedHashMap<>();
     private final Set<Integer> unreleased = new TreeSet<>();
+    private final Queue<PubComp> unsentPubComps = new ArrayDeque<>();
     private final ClientSubscriptions subscriptions;
+    private final RetransmissionCheck retransmissions;
     private final List<Delivery> deliveries = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
     private final Set<String> receivedTexts = new HashSet<>();
@@ -64,7 +73,11 @@ public final class SimClient {
     private int receiveMaximum;
     private long sessionExpirySeconds = LONG_SESSION_EXPIRY;
     private long willDelaySeconds;
+    private int maxQueued = LONG_QUEUE;
+    private int keepAliveSeconds;
+    private long lastWriteMillis;
     private boolean isDeaf;
+    private boolean withholdsPubComp;
     private Runnable onRepeatAcknowledged = () -> {};
     private Consumer<Publication> onAcknowledged = message -> {};
     private Consumer<Publish> onQos1 = publish -> write(new PubAck(publish.packetId()));
@@ -211,6 +224,7 @@ public final class SimClient {
         this.cluster = cluster;
         this.dice = cluster.scheduler().dice().split();
         this.subscriptions = new ClientSubscriptions(cluster.scheduler());
+        this.retransmissions = new RetransmissionCheck(id, cluster.coverage());
         this.id = id;
         this.isClean = isClean;
         this.latencyMicros = dice.oneIn(3) ? dice.between(5000, 60_000) : dice.between(100, 2000);
@@ -245,6 +259,28 @@ public final class SimClient {
     public SimClient withWillDelay(long seconds) {
         willDelaySeconds = seconds;
         return this;
+    }
+
+    /** Sets {@code max_mqueue_len} of its listener. */
+    public SimClient withMaxQueued(int messages) {
+        maxQueued = messages;
+        return this;
+    }
+
+    /** How many messages its session may queue. */
+    public int maxQueued() {
+        return maxQueued;
+    }
+
+    /** From the CONNACK on, it sends PINGREQ whenever it has sent nothing for so long. */
+    public SimClient withKeepAlive(int seconds) {
+        keepAliveSeconds = seconds;
+        return this;
+    }
+
+    /** Its Keep Alive; 0 if it has none. */
+    public long keepAliveMillis() {
+        return 1000L * keepAliveSeconds;
     }
 
     /** Whether it speaks MQTT 5.0. */
@@ -289,6 +325,18 @@ public final class SimClient {
             write(new PubAck(packetId, reason, PropertySet.NONE));
         }
         return isCurrent;
+    }
+
+    /** Delays its PUBCOMP packets until this is called with false. */
+    public void withholdPubComp(boolean withholds) {
+        withholdsPubComp = withholds;
+        sendPubComps();
+    }
+
+    private void sendPubComps() {
+        while (!withholdsPubComp && !unsentPubComps.isEmpty()) {
+            write(unsentPubComps.remove());
+        }
     }
 
     /** The text of the will of a connection. */
@@ -343,7 +391,7 @@ public final class SimClient {
             connection.whenAnswered(() -> visit.connAckSentMillis = now());
             noteStorage();
             write(
-                    new Connect(version, id, isClean, 0, null, null, will, connectProperties()),
+                    new Connect(version, id, isClean, keepAliveSeconds, null, null, will, connectProperties()),
                     () -> visit.connectReadMillis = now());
         }
     }
@@ -364,6 +412,7 @@ public final class SimClient {
     private void forgetConnection() {
         if (connection != null) {
             visit().endMillis = now();
+            unsentPubComps.clear();
             connection = null;
         }
     }
@@ -465,7 +514,12 @@ public final class SimClient {
                         ? MessageProperties.NONE
                         : MessageProperties.NONE.withExpiry(message.expirySeconds()));
         SimNode node = cluster.node(visit().node);
-        write(packet, () -> outgoing.publication.onRead(now(), isMqtt5() && node.isStorageFull()));
+        write(packet, () -> outgoing.publication.onRead(now(), isMqtt5() && mayRefuse(node, message)));
+    }
+
+    private static boolean mayRefuse(SimNode node, Published message) {
+        return node.isStorageFull()
+                || node.broker().nodeDelivery().on(node.process().current()).isRejected(message.topic());
     }
 
     /** The text of a payload, without its padding. */
@@ -483,7 +537,17 @@ public final class SimClient {
 
     private void write(MqttPacket packet, Runnable whenRead) {
         note(" -> ", packet);
+        lastWriteMillis = now();
         connection.write(packet, whenRead);
+    }
+
+    private void keepAlive(Visit of) {
+        if (keepAliveSeconds > 0 && connection != null && visit() == of) {
+            if (now() - lastWriteMillis >= keepAliveMillis()) {
+                write(PingReq.INSTANCE);
+            }
+            cluster.scheduler().afterMillis(lastWriteMillis + keepAliveMillis() - now(), () -> keepAlive(of));
+        }
     }
 
     private void note(String direction, MqttPacket packet) {
@@ -530,7 +594,10 @@ public final class SimClient {
             inFlight.computeIfPresent(comp.packetId(), (packetId, sent) -> sent.isReleased ? null : sent);
         } else if (packet instanceof PubRel rel) {
             unreleased.remove(rel.packetId());
-            write(new PubComp(rel.packetId()));
+            unsentPubComps.add(new PubComp(rel.packetId()));
+            sendPubComps();
+        } else if (packet instanceof Disconnect disconnect && BLAMING.contains(disconnect.reason())) {
+            throw new AssertionError("wrongly disconnected: " + id + " got " + disconnect);
         }
         pump();
     }
@@ -594,6 +661,8 @@ public final class SimClient {
             return;
         }
         visit().isAccepted = true;
+        retransmissions.onConnected();
+        keepAlive(visit());
         noteStorage();
         visit().isSessionPresent = connAck.sessionPresent();
         if (!connAck.sessionPresent()) {
@@ -635,6 +704,9 @@ public final class SimClient {
         }
         String text = text(publish.payload());
         cluster.scheduler().trace(text.hashCode() * 31L + packetId);
+        if (packetId != 0) {
+            retransmissions.onPublish(packetId, text, publish.dup());
+        }
         if (publish.qos() != QoS.EXACTLY_ONCE || unreleased.add(packetId)) {
             receivedTexts.add(text);
             deliveries.add(new Delivery(

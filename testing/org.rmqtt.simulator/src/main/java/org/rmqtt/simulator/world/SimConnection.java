@@ -24,19 +24,8 @@ import org.rmqtt.simulator.kernel.SimProcess;
 
 /** A client's connection, as the core sees it. It carries packets, not bytes. */
 final class SimConnection implements Connection {
-    /** Queues have room for everything that a run publishes, and only messages with an expiry interval expire. */
-    private static final ConnectionInfo INFO = new ConnectionInfo(
-            "tcp.simulated",
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
-            new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
-            null,
-            new ConnectionPolicy(
-                    new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
-                    ConnectionPolicy.DEFAULT.keepAlive(),
-                    new ConnectionPolicy.Delivery(16, 20_000, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
-                    ConnectionPolicy.DEFAULT.limits(),
-                    new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5))));
 
+    private final ConnectionInfo info;
     private final SimClient client;
     private final SimProcess process;
     private final long id;
@@ -48,6 +37,7 @@ final class SimConnection implements Connection {
 
     private SimLoop loop;
     private ConnectionHandler handler;
+    private long lastReadNanos;
     private boolean isPaused;
     private boolean isMoving;
     private boolean isClosed;
@@ -57,12 +47,29 @@ final class SimConnection implements Connection {
     private record Incoming(MqttPacket packet, Runnable whenRead) {}
 
     SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
+        this.info = listener(client.maxQueued());
+        this.lastReadNanos = process.nanoTime();
         this.client = client;
         this.process = process;
         this.loop = loop;
         this.id = cluster.nextConnectionId();
         this.toBroker = new Pipe(cluster.scheduler(), client::latency, () -> true);
         this.toClient = new Pipe(cluster.scheduler(), client::latency, () -> true);
+    }
+
+    /** Only messages with an expiry interval expire. */
+    private static ConnectionInfo listener(int maxQueued) {
+        return new ConnectionInfo(
+                "tcp.simulated",
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 1),
+                null,
+                new ConnectionPolicy(
+                        new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
+                        ConnectionPolicy.DEFAULT.keepAlive(),
+                        new ConnectionPolicy.Delivery(16, maxQueued, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
+                        ConnectionPolicy.DEFAULT.limits(),
+                        new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5))));
     }
 
     void open(ConnectionGate gate) {
@@ -113,6 +120,7 @@ final class SimConnection implements Connection {
 
     private void read() {
         while (loop.isInside() && !isPaused && !isMoving && !isClosed && !unread.isEmpty()) {
+            lastReadNanos = process.nanoTime();
             handler.onReceived(0);
             if (isPaused) {
                 return;
@@ -146,7 +154,7 @@ final class SimConnection implements Connection {
 
     @Override
     public ConnectionInfo info() {
-        return INFO;
+        return info;
     }
 
     @Override
@@ -211,7 +219,7 @@ final class SimConnection implements Connection {
 
     @Override
     public long lastReadNanos() {
-        return process.nanoTime();
+        return lastReadNanos;
     }
 
     @Override

@@ -12,6 +12,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.packet.Publish;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.simulator.world.SimClient;
@@ -102,6 +103,11 @@ abstract class ClusterScenario {
         until("all messages have arrived", () -> client.deliveries().size() >= texts.length && client.isQuiet());
         settle();
         assertThat(client.received()).containsExactly(texts);
+    }
+
+    /** Sends the PUBACK for a message on the client's current connection. */
+    static void acknowledge(SimClient client, Publish message) {
+        client.acknowledge(client.visits().get(client.visits().size() - 1), message.packetId(), ReasonCode.SUCCESS);
     }
 
     /** Shuts a node down gracefully. */

@@ -71,6 +71,13 @@ final class OrderCheck {
         if (delivery.dup() && sent.mayExpire()) {
             return List.of();
         }
+        // likewise if a full queue has dropped it; the publisher may then send it again, too
+        if (!subscriber.isClean()
+                && (delivery.dup() || sent.is(Flag.RETRANSMITTED))
+                && timeline.hasReportedDrop(
+                        subscriber, subscriber.connectionOf(delivery).session(), sent)) {
+            return List.of();
+        }
         // if the first transmission may have reached nobody, a retransmission is a new message
         boolean spansConnections = subscriber.isDurable()
                 && durableClients.contains(sent.publisher())
