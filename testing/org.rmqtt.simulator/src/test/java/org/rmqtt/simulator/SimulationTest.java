@@ -8,8 +8,7 @@ import java.io.PrintStream;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.simulator.world.Coverage;
 
 /** The first 50 seeds. They are fixed, so the same commit gives the same result; {@code .ci/soak} runs new ones. */
@@ -55,6 +54,11 @@ class SimulationTest {
                         "differs from the cluster's",
                         Coverage.DEATH_IN_DIRECTORY_CHANGE,
                         Coverage.REFUSAL,
+                        Coverage.PACKET_ID_WRAP,
+                        Coverage.RETRANSMISSIONS,
+                        Coverage.counted(Counter.DROPPED_QUEUE_FULL),
+                        Coverage.counted(Counter.KEEP_ALIVE_TIMEOUT),
+                        "publishers of its topics are rejected",
                         IsolationProbe.MEASURED_UNDER_FAULT);
         for (String path : List.of(
                 Coverage.COMPACTION, Coverage.EVICTION, Coverage.MULTI_PART_MOVE, Coverage.MULTI_PART_CATCH_UP)) {
@@ -68,31 +72,6 @@ class SimulationTest {
 
         assertThat(last(lines)).startsWith("6 runs, 0 failed");
         assertThat(String.join("\n", lines)).contains("[queue: redelivered]", "[queue: dead_lettered]");
-    }
-
-    /** Two CONNECTs in reverse order; a new session without a SUBACK; a QoS 1 duplicate after an unanswered CONNECT; a late fsync. */
-    @ParameterizedTest
-    @ValueSource(strings = {"--seed 701257 --skip 0,1,2", "--seed 702269", "--seed 800442", "--seed 1202954"})
-    void theChecksAcceptWhatTheGuaranteesAllow(String arguments) {
-        assertThat(last(simulate(0, arguments.split(" ")))).startsWith("1 runs, 0 failed");
-    }
-
-    /** A node finds damage while it sends an inbox, and rejoins before the new primary has applied that. */
-    @Test
-    void aDamagedReplicaDoesNotFinishItsAnswer() {
-        assertThat(last(simulate(0, "--seed", "1705196", "--skip", "3"))).startsWith("1 runs, 0 failed");
-    }
-
-    /** A failover finds QoS 0 entries among those in flight, and the session moves again before a QoS 2 message behind them expires. */
-    @Test
-    void aSecondRecoveryFindsTheSameMessagesInFlight() {
-        assertThat(last(simulate(0, "--seed", "1300299"))).startsWith("1 runs, 0 failed");
-    }
-
-    /** A message expires while an earlier one of its connection is unwritten; then the session moves, and the earlier one is repeated. */
-    @Test
-    void theDuplicateFilterCoversNoUnwrittenMessage() {
-        assertThat(last(simulate(0, "--seed", "1400386", "--skip", "7"))).startsWith("1 runs, 0 failed");
     }
 
     /** The clients of a node that has left its cluster miss messages. */

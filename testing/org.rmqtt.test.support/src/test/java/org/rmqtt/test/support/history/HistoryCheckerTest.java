@@ -124,6 +124,29 @@ class HistoryCheckerTest {
         assertThat(findings(early(B), early(A))).containsExactly("order");
     }
 
+    /** After a CONNECT without an answer, a client cannot know whether Session Present means its previous session. */
+    @Test
+    void aSessionThatMayBeTheSameMayRepeatAQos1Message() {
+        Message first = new Message(Kind.ORDINARY, "t", "first", 1, 1);
+        Message second = new Message(Kind.ORDINARY, "t", "second", 1, 1);
+        for (Message each : List.of(first, second)) {
+            publications.add(new Publication(each, "pub", publications.size(), 0, NEVER, 10, 10, 11, 1, Set.of()));
+        }
+        for (boolean isPresent : List.of(true, false)) {
+            ClientHistory subscriber = new ClientHistory(
+                    "sub",
+                    Persistence.EXPIRING,
+                    true,
+                    1,
+                    List.of(CONNECTIONS.get(0), new Connection(2, 1, isPresent, 60_000, 60_001, NEVER)),
+                    subscriber(false).subscriptions(),
+                    List.of(),
+                    List.of(early(first), late(second, 2, false), late(first, 3, false)));
+
+            assertThat(findingsOf(subscriber)).isEqualTo(isPresent ? List.of() : List.of("order"));
+        }
+    }
+
     @Test
     void exactlyOneMemberOfAGroupGetsAMessage() {
         publish(A, NEVER);
