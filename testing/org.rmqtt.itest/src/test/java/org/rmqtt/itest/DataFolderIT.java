@@ -2,6 +2,7 @@ package org.rmqtt.itest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -15,8 +16,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.ClassArchive;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.Console;
+import org.rmqtt.test.support.Ports;
 
 /**
  * Data folders that releases have written as a cluster of one. In each, the client {@code in-snapshot} has subscribed to {@code all/#}
@@ -32,23 +35,32 @@ class DataFolderIT {
 
     private BrokerProcess broker;
 
-    private void open(String name, String clusterId, String password) throws Exception {
-        Path file = BrokerProcess.root()
-                .resolve("testing/org.rmqtt.itest/src/test/resources/data-folders/" + name + ".zip");
-        try (ZipFile zip = new ZipFile(file.toFile())) {
+    static Path archive(String name) {
+        return BrokerProcess.root().resolve("testing/org.rmqtt.itest/src/test/resources/data-folders/" + name + ".zip");
+    }
+
+    static String clusterOfOne() {
+        return "node_grpc_addrs = ['1@127.0.0.1:%d']%nraft_peer_addrs = ['1@127.0.0.1:%d']%n"
+                .formatted(Ports.free(), Ports.free());
+    }
+
+    static void unpack(String name, Path data) throws IOException {
+        ClassArchive.lendBundles(data);
+        try (ZipFile zip = new ZipFile(archive(name).toFile())) {
             for (ZipEntry entry : Collections.list(zip.entries())) {
-                Path target = directory.resolve("data").resolve(entry.getName());
+                Path target = data.resolve(entry.getName());
                 Files.createDirectories(target.getParent());
                 Files.copy(zip.getInputStream(entry), target);
             }
         }
+    }
+
+    private void open(String name, String clusterId, String password) throws Exception {
+        unpack(name, directory.resolve("data"));
         broker = BrokerProcess.in(directory)
                 .key("listener.tcp.external.message_expiry_interval", "\"0\"")
                 .key("plugins.default_startups", "[\"rmqtt-cluster-raft\", \"rmqtt-http-api\"]")
-                .plugin(
-                        "rmqtt-cluster-raft",
-                        "node_grpc_addrs = [\"1@127.0.0.1:%d\"]%nraft_peer_addrs = [\"1@127.0.0.1:%d\"]%n"
-                                .formatted(BrokerProcess.freePort(), BrokerProcess.freePort()))
+                .plugin("rmqtt-cluster-raft", clusterOfOne())
                 .start();
         assertThat(broker.output())
                 .contains("state machine starts from the snapshot")

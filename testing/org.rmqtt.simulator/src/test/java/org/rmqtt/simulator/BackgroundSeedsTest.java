@@ -10,10 +10,13 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The seeds after those of {@link SimulationTest}. They run at the lowest priority, so they use the CPU while the tests of other modules wait. */
-@Tag("soak")
+/**
+ * Seeds 51 to 200, after those of {@link SimulationTest}. They run at the lowest priority, so they use the CPU while the tests of other
+ * modules wait.
+ */
+@Tag("long")
 class BackgroundSeedsTest {
-    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "25");
+    private static final String RUNS = System.getProperty("rmqtt.background.seeds", "150");
 
     private static String simulate(String... arguments) throws IOException, InterruptedException {
         String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
@@ -37,6 +40,7 @@ class BackgroundSeedsTest {
     }
 
     @Test
+    @Tag("soak")
     void thePromisesHoldDuringMaintenance() throws Exception {
         assertThat(simulate(
                         "--runs",

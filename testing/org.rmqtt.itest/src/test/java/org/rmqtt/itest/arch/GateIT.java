@@ -16,9 +16,13 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Tags;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.platform.commons.annotation.Testable;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Tools;
@@ -69,16 +73,39 @@ class GateIT {
                         .toList());
     }
 
+    /** These guard acknowledged data. If the gate exceeds its budget, the time has to come from somewhere else. */
+    @ParameterizedTest
+    @CsvSource({
+        "FaultIT, nodesAreKilledAndComeBack",
+        "DiskFullIT, aNodeWhoseDiskIsFullKeepsItsClientsAndComesBackWhenThereIsRoom",
+        "SnapshotIT, manySubscriptionsComeBackFromDiskAndGoToANodeWithAnEmptyOne",
+        "RehearsalIT, aSecuredClusterSurvivesItsOperatorAndARestore",
+        "SimulationTest, thePromisesHoldAndTheFaultsReachTheRarePaths",
+        "BackgroundSeedsTest, thePromisesHoldUnderTheDefaultFaults",
+        "ReleaseDataIT, everythingThatAReleaseHasStoredIsRecovered"
+    })
+    void theTestsOfDurabilityStayInTheGate(String className, String methodName) {
+        assertThat(tests.stream()
+                        .filter(type -> type.getSimpleName().equals(className))
+                        .flatMap(GateIT::casesInTheGate))
+                .contains(methodName);
+    }
+
     private static boolean runsInTheGate(JavaClass type) {
-        return !isSoak(type)
-                && type.getMethods().stream()
-                        .anyMatch(method -> method.isMetaAnnotatedWith(Testable.class) && !isSoak(method));
+        return casesInTheGate(type).findAny().isPresent();
+    }
+
+    private static Stream<String> casesInTheGate(JavaClass type) {
+        return type.getMethods().stream()
+                .filter(method -> method.isMetaAnnotatedWith(Testable.class) && !isSoak(type) && !isSoak(method))
+                .map(method -> method.getName());
     }
 
     private static boolean isSoak(HasAnnotations<?> element) {
-        return element.tryGetAnnotationOfType(Tag.class)
-                .filter(tag -> tag.value().equals("soak"))
-                .isPresent();
+        return Stream.concat(
+                        element.tryGetAnnotationOfType(Tag.class).stream(),
+                        element.tryGetAnnotationOfType(Tags.class).stream().flatMap(tags -> Stream.of(tags.value())))
+                .anyMatch(tag -> tag.value().equals("soak"));
     }
 
     /** So that {@code ./mvnw verify} needs only a JDK, and its result does not depend on what else is installed. */

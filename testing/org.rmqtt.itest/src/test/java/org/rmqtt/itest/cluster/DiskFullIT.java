@@ -14,9 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.RawClient;
+import org.rmqtt.test.support.load.FailureDetection;
 
 /** The disk with one node's part of the log is full, and has room again later. */
-@Tag("soak")
+@Tag("long")
+@FailureDetection
 class DiskFullIT {
     private static final int SERVER_UNAVAILABLE = 0x88;
 
@@ -87,6 +89,7 @@ class DiskFullIT {
     }
 
     @Test
+    @Tag("soak")
     void anElectionDoesNotCostANodeWithAFullDiskItsVote() throws Exception {
         nodes = new ClusterNodes(directory, 3)
                 .key("leader_id", "1")

@@ -16,7 +16,8 @@ import org.rmqtt.test.support.history.HistoryRecorder.ConnectionRecorder;
 
 /** Publishes steadily with QoS 1 and 2; when its connection breaks it goes on through another node, as somebody else. */
 final class FaultPublisher implements AutoCloseable {
-    private static final long PERIOD_MILLIS = 20;
+    private static final long PERIOD_MILLIS = Long.getLong("rmqtt.fault.period.millis", 200);
+    private static final int BURST = 15;
     private static final int MOST_UNDER_WAY = 100;
     private static final long PATIENCE_SECONDS = 60;
 
@@ -42,6 +43,17 @@ final class FaultPublisher implements AutoCloseable {
         this.prefix = prefix;
         this.home = home;
         clock.scheduleWithFixedDelay(this::tick, 0, PERIOD_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Sends many messages at once, so that the next step of the schedule finds some in flight. */
+    void burst() {
+        for (int i = 0; i < BURST; i++) {
+            clock.execute(() -> {
+                if (client != null) {
+                    tick();
+                }
+            });
+        }
     }
 
     private void tick() {

@@ -37,6 +37,7 @@ final class FaultRun implements AutoCloseable {
     private static final long SLOW_MILLIS = 40;
     private static final int SHOWN = 25;
     private static final int MIN_BACKLOG = 20;
+    private static final long BURST_LEAD_MILLIS = 50;
 
     private final ClusterNodes nodes;
     private final int size;
@@ -222,6 +223,10 @@ final class FaultRun implements AutoCloseable {
         CountDownLatch left = new CountDownLatch(schedule.steps().size());
         List<Throwable> failures = new ArrayList<>();
         for (Step step : schedule.steps()) {
+            injector.schedule(
+                    () -> publishers.forEach(FaultPublisher::burst),
+                    step.atMillis() - BURST_LEAD_MILLIS,
+                    TimeUnit.MILLISECONDS);
             injector.schedule(
                     () -> {
                         try {

@@ -11,9 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
+import org.rmqtt.itest.fixture.Peer;
 
 /** The state of many subscriptions goes to disk, back, and to a node that lacks it; {@code .ci/soak} takes a million. */
-@Tag("soak")
+@Tag("long")
 class SnapshotIT {
     private static final int COUNT = Integer.getInteger("rmqtt.subscriptions", 20_000);
     private static final int BATCH = 1000;
@@ -34,6 +35,7 @@ class SnapshotIT {
     void manySubscriptionsComeBackFromDiskAndGoToANodeWithAnEmptyOne() throws Exception {
         nodes = new ClusterNodes(directory, 3)
                 .key("raft.snapshot_interval", "\"1s\"")
+                .withoutFailureDetection()
                 .startAll();
         try (Client subscriber = Client.durable("many", nodes.port(1));
                 Client marker = Client.durable("marker", nodes.port(1))) {
@@ -44,9 +46,10 @@ class SnapshotIT {
                                 .toList(),
                         1);
             }
-            nodes.mark(3);
+            IntStream.rangeClosed(1, 3).forEach(nodes::mark);
             marker.subscribe("marker", 1);
-            nodes.awaitAll(3, "Raft snapshot at log entry", " persisted: ");
+            IntStream.rangeClosed(1, 3)
+                    .forEach(node -> nodes.awaitAll(node, "Raft snapshot at log entry", " persisted: "));
         }
         nodes.kill(3);
         nodes.launch(3);
@@ -57,19 +60,23 @@ class SnapshotIT {
         nodes.wipe(3);
         nodes.launch(3);
         nodes.awaitUp(3);
+        assertThat(nodes.node(3).output())
+                .as("only the leader can have sent it")
+                .contains("state machine starts from the snapshot");
         find(3);
     }
 
     /** A node knows all subscriptions: some of them are looked for. */
     private void find(int node) throws Exception {
         List<Integer> some = List.of(0, 1, COUNT / 3, COUNT / 2, COUNT - 1);
-        try (Client subscriber = Client.durable("many", nodes.port(1));
+        try (Peer subscriber = Peer.of(5, "many").resume().connect(nodes.port(1));
                 Client publisher = Client.clean("publisher", nodes.port(node))) {
             assertThat(subscriber.sessionPresent()).isTrue();
             for (int i : some) {
                 publisher.publish("many/" + i, "x", 1);
-                assertThat(subscriber.next()).isEqualTo("many/" + i + "=x");
+                assertThat(subscriber.take().topic()).isEqualTo("many/" + i);
             }
+            subscriber.disconnect();
         }
     }
 }

@@ -22,7 +22,7 @@ final class Fleet implements AutoCloseable {
     /** Subscribes on the remote broker. */
     final Subscriber remote;
 
-    /** Those subscribers that read the work queue; none on the previous release. */
+    /** Those subscribers that read the work queue. */
     final List<Subscriber> consumers = new ArrayList<>();
 
     private final List<Subscriber> sleepers = new ArrayList<>();
@@ -74,13 +74,6 @@ final class Fleet implements AutoCloseable {
         consumer.close();
         consumers.remove(consumer);
         subscribers.remove(consumer);
-    }
-
-    /** For a queue that is created under traffic: it need not have the messages that were sent before. */
-    void excuseEarlierMessages() {
-        publishers.forEach(publisher -> IntStream.rangeClosed(0, publisher.acknowledged())
-                .mapToObj(publisher::payload)
-                .forEach(processed::add));
     }
 
     /** The clients of the deployment. */

@@ -68,9 +68,7 @@ final class Model {
         }
         awaitBridges(asked);
         fleet.checkDelivery();
-        if (!fleet.consumers.isEmpty()) {
-            eventually("the work queues", () -> checkQueues(asked));
-        }
+        eventually("the work queues", () -> checkQueues(asked));
         checkRetained(asked);
         eventually("the lists of the API", () -> checkLists(asked));
         eventually("the alarms", () -> assertThat(
@@ -143,17 +141,15 @@ final class Model {
                     .as(plugin.getKey() + " runs")
                     .isEqualTo(plugin.getValue());
         }
-        if (node.isUpToDate()) {
-            List<JsonObject> rows = node.rows("/nodes/" + node.id() + "/config");
-            assertThat(rows.toString()).doesNotContain(Production.MARKER);
-            assertThat(rows.stream()
-                            .collect(Collectors.toMap(
-                                    row -> new Key(
-                                            row.get("plugin").getAsString(),
-                                            row.get("key").getAsString()),
-                                    row -> row.get("value").getAsString().replace("\"", ""))))
-                    .containsAllEntriesOf(expected);
-        }
+        List<JsonObject> rows = node.rows("/nodes/" + node.id() + "/config");
+        assertThat(rows.toString()).doesNotContain(Production.MARKER);
+        assertThat(rows.stream()
+                        .collect(Collectors.toMap(
+                                row -> new Key(
+                                        row.get("plugin").getAsString(),
+                                        row.get("key").getAsString()),
+                                row -> row.get("value").getAsString().replace("\"", ""))))
+                .containsAllEntriesOf(expected);
     }
 
     private void checkUsers(Node node) throws Exception {

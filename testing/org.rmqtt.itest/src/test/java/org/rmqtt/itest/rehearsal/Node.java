@@ -105,9 +105,6 @@ final class Node {
 
     void start(Map<String, String> newEnvironment, List<String> command) throws Exception {
         environment = new HashMap<>(newEnvironment);
-        if (!isUpToDate()) {
-            environment.remove("RMQTT_PLUGIN_RMQTT_CLUSTER_RAFT_SECONDARY_SECRET");
-        }
         process = containers.runImage(host, name, environment, command);
     }
 

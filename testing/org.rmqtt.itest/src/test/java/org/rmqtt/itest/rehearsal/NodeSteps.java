@@ -61,9 +61,6 @@ final class NodeSteps {
             });
             stage.fleet().checkDelivery();
         }
-        if (stage.fleet().consumers.isEmpty()) {
-            QueueSteps.introduce(stage);
-        }
     }
 
     static void replaceDisk(Stage stage) throws Exception {

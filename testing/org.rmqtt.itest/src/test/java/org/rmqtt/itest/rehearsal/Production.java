@@ -86,7 +86,6 @@ final class Production {
                         .formatted(remoteBroker));
     }
 
-    /** Not for the previous release, which has no such plug-in. */
     void addQueues() {
         StringBuilder toml = new StringBuilder();
         for (Map<String, Object> queue : QUEUES) {

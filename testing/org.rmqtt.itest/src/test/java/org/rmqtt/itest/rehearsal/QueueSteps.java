@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import com.google.gson.JsonObject;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -22,19 +21,6 @@ final class QueueSteps {
     private static final int LETTERS = 200;
 
     private QueueSteps() {}
-
-    /** After the rolling update, the operator configures and starts the plug-in through the API. */
-    static void introduce(Stage stage) throws Exception {
-        Map<String, Object> keys = new HashMap<>();
-        for (int i = 0; i < Production.QUEUES.size(); i++) {
-            String prefix = "queues." + i + ".";
-            Production.QUEUES.get(i).forEach((key, value) -> keys.put(prefix + key, value));
-        }
-        SettingSteps.setOnAll(stage, Production.QUEUE, keys);
-        stage.anyNode().call("PUT", PLUGIN + "/load", null);
-        startConsumers(stage);
-        stage.fleet().excuseEarlierMessages();
-    }
 
     static void startConsumers(Stage stage) {
         stage.model().plugins.put(Production.QUEUE, true);

@@ -8,7 +8,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
-import org.rmqtt.itest.fixture.BrokerProcess;
 
 /** Applies steps to one deployment under traffic, and compares it with the {@link Model} after each. */
 final class Rehearsal implements AutoCloseable {
@@ -22,15 +21,10 @@ final class Rehearsal implements AutoCloseable {
 
     /** Starts the build of a source tree, and the traffic. */
     void start(Path tree) throws Exception {
-        boolean hasQueues = tree.equals(BrokerProcess.root());
-        if (hasQueues) {
-            stage.site().production.addQueues();
-        }
+        stage.site().production.addQueues();
         stage.site().open(tree);
         stage.model().awaitBridges(stage.site().nodes.get(0));
-        if (hasQueues) {
-            QueueSteps.startConsumers(stage);
-        }
+        QueueSteps.startConsumers(stage);
         stage.fleet().start();
         stage.model().check(stage.anyNode());
     }

@@ -20,8 +20,15 @@ class RehearsalIT {
     Path directory;
 
     @Test
-    void aSecuredClusterSurvivesItsOperator() throws Exception {
-        play(List.of("set-by-shell", "toggle-plugin", "delete-bridge", "edit-listener", "sighup", "update-topic-tree"));
+    void aSecuredClusterSurvivesItsOperatorAndARestore() throws Exception {
+        play(List.of(
+                "set-by-shell",
+                "toggle-plugin",
+                "delete-bridge",
+                "edit-listener",
+                "sighup",
+                "update-topic-tree",
+                "restore"));
     }
 
     @Test

@@ -1,0 +1,104 @@
+package org.rmqtt.itest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.itest.ReleaseData.PUBREC;
+import static org.rmqtt.itest.ReleaseData.PUBREL;
+import static org.rmqtt.itest.ReleaseData.QOS_2_FLAGS;
+import static org.rmqtt.itest.ReleaseData.RUNS;
+import static org.rmqtt.itest.ReleaseData.UNRELEASED_PACKET_ID;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.itest.fixture.Api;
+import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.itest.fixture.CommonBroker;
+import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Peer.Delivery;
+import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.test.support.Await;
+
+/** This build opens the data directories that {@link ReleaseData} has written with earlier releases. The archives never change. */
+@Tag("long")
+class ReleaseDataIT {
+    private static final List<String> QUEUED = List.of("stopped 1", "stopped 2", "killed 1", "killed 2");
+    private static final int DUP = 0b1000;
+    private static final int BANNED = 0x8A;
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"2960e751, standalone", "2960e751, raft", "737d8a9f, standalone", "737d8a9f, raft"})
+    void everythingThatAReleaseHasStoredIsRecovered(String release, String mode) throws Exception {
+        DataFolderIT.unpack(release + "-" + mode, directory.resolve("data"));
+        try (Peer remote = Peer.of(5, CommonBroker.unique("remote")).connect(CommonBroker.port())) {
+            remote.subscribe(release + "/" + mode, 1);
+            try (BrokerProcess broker = ReleaseData.node(directory, release, mode, CommonBroker.port())
+                            .start();
+                    Peer reader = Peer.of(5, "reader").connect(broker.port())) {
+                assertThat(take(remote, QUEUED.size())).as("the bridge's queue").isEqualTo(QUEUED);
+                reader.subscribe("retained/#", 1);
+                assertThat(take(reader, RUNS.size())).containsExactlyInAnyOrderElementsOf(RUNS);
+                reader.expectNothing();
+                if (ReleaseData.hasWorkQueues(release)) {
+                    reader.subscribe("$queue/jobs", 1);
+                    assertThat(take(reader, QUEUED.size()))
+                            .as("the work queue")
+                            .containsExactlyInAnyOrderElementsOf(QUEUED);
+                }
+                for (String run : RUNS) {
+                    checkSessions(broker, run);
+                    checkDelayedMessage(broker, run);
+                    assertThat(Peer.of(5, "banned-" + run)
+                                    .refused(broker.port())
+                                    .at(1))
+                            .isEqualTo(BANNED);
+                }
+                assertThat(broker.output()).doesNotContain("ERROR");
+            }
+        }
+    }
+
+    private static void checkSessions(BrokerProcess broker, String run) throws IOException {
+        try (Peer publisher = ReleaseData.connect(broker, "publisher-" + run);
+                Peer subscriber = ReleaseData.connect(broker, "subscriber-" + run)) {
+            assertThat(List.of(publisher, subscriber)).allMatch(Peer::sessionPresent);
+            // the stored packet identifier marks this as a duplicate
+            publisher.sendPublish(QOS_2_FLAGS | DUP, "queued/" + run, UNRELEASED_PACKET_ID, Props.none(), run + " 2");
+            publisher.awaitAck(PUBREC, UNRELEASED_PACKET_ID);
+            publisher.ack(PUBREL, UNRELEASED_PACKET_ID, 0);
+            publisher.publish("queued/" + run, 1, "new");
+
+            assertThat(subscriber.take()).returns("in flight", Delivery::text).returns(true, Delivery::isDup);
+            Delivery queued = subscriber.take();
+            assertThat(queued.text()).isEqualTo(run + " 1");
+            assertThat(queued.props().text(Props.CONTENT_TYPE)).isEqualTo("text/plain");
+            assertThat(take(subscriber, 2)).containsExactly(run + " 2", "new");
+        }
+    }
+
+    /** Whether the message is due depends on the machine's date. */
+    private static void checkDelayedMessage(BrokerProcess broker, String run) throws IOException {
+        Api api = new Api(broker);
+        try (Peer timer = ReleaseData.connect(broker, "timer-" + run)) {
+            Await.until("the delayed message is delivered or pending", () -> {
+                timer.ping();
+                return timer.poll() != null || api.get("/delayed").text().contains("later/" + run);
+            });
+        }
+    }
+
+    private static List<String> take(Peer subscriber, int count) throws IOException {
+        List<String> texts = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            texts.add(subscriber.take().text());
+        }
+        return texts;
+    }
+}
