@@ -142,6 +142,7 @@ public final class Broker implements AutoCloseable {
                 this::homeOf,
                 obligations,
                 retained,
+                delayed,
                 side,
                 counters,
                 this::finishClients,

@@ -14,6 +14,7 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.broker.ClusterView;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.api.cluster.LogStatus;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -81,6 +82,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     final CommitProbe probe;
     final MemberReadiness readiness = new MemberReadiness(this);
     final ClusterReport report = new ClusterReport(this);
+    final UnreplicatedData unreplicated = new UnreplicatedData(this);
     final ClientDrain clientDrain = new ClientDrain(this);
     private final LogSlot slot = new LogSlot(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
@@ -140,6 +142,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                         copies,
                         liveness,
                         witnesses,
+                        unreplicated,
                         replica,
                         parts.counters()),
                 message -> copies.current(message.topic(), message));
@@ -600,6 +603,16 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     public boolean isJoining() {
         Membership now = membership;
         return now instanceof Membership.Waiting || now instanceof Membership.Joining;
+    }
+
+    /** The members in the log's configuration, whether they are up or not; empty while that is unknown. Any thread. */
+    public Set<Long> members() {
+        CommandLog current = log();
+        return current == null
+                ? Set.of()
+                : current.status().members().stream()
+                        .map(LogStatus.Member::nodeId)
+                        .collect(Collectors.toSet());
     }
 
     /** The limit that the memory of the other members sets; any thread. */

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.ClusterClock;
 import org.rmqtt.core.log.LogSwitch;
@@ -38,6 +39,7 @@ public record ClusterParts(
         Function<String, LoopContext> homes,
         ObligationRunner obligations,
         RetainedMessages retained,
+        DelayedMessages delayed,
         ClusterSide side,
         Counters counters,
         Supplier<CompletableFuture<Void>> finishClients,

@@ -22,6 +22,7 @@ final class ClusterReport {
                 cluster.readiness.trouble(),
                 cluster.heartbeat.oneCopySeconds(),
                 cluster.settings().replicas().replicas(),
+                cluster.unreplicated.nodes(),
                 cluster.membership().hasLeft());
     }
 

@@ -90,6 +90,7 @@ final class Heartbeat {
                 cluster.inboxes.setPolicy(cluster.settings().replicas().forMembers(members));
             }
             cluster.inboxes.look();
+            cluster.parts.delayed().replicate();
             if (cluster.report.replicas().one() == 0) {
                 twoCopiesNanos = cluster.parts.env().nanoTime();
             }
@@ -153,6 +154,7 @@ final class Heartbeat {
         long[] position = cluster.replica.position();
         HeartbeatProto.Builder heartbeat = HeartbeatProto.newBuilder();
         cluster.witnesses.describe(heartbeat);
+        cluster.retainedSync.describe(heartbeat);
         StateBudget memory = cluster.parts
                 .nodeDelivery()
                 .on(cluster.parts.loops().get(0))
@@ -164,10 +166,7 @@ final class Heartbeat {
                 .setIndexFull(memory.isIndexFull())
                 .setDigestIndex(position[0])
                 .setDigest(position[1])
-                .setRetainedDigest(cluster.parts.retained().digest())
-                .setRetainedRepair(true)
-                .setRetainedSettled(cluster.retainedSync.settle())
-                .setRetainedSuspect(cluster.retainedSync.isSuspect());
+                .setUnreplicated(cluster.unreplicated.isHere());
     }
 
     private void watchQuorum(CommandLog log, long timeout) {

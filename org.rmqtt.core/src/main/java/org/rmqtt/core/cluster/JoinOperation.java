@@ -248,7 +248,10 @@ final class JoinOperation {
                 LOG.warn("Joining the cluster failed; retrying: the node was declared down while joining");
                 return false;
             }
-            outdated.forEach(this::discard);
+            outdated.stream()
+                    .filter(each -> !cluster.inboxes.isImportUnfinished(
+                            state.client(each.client().clientId())))
+                    .forEach(this::discard);
             cluster.becomeMember(state, self, wills);
             departures.stream()
                     .filter(each ->

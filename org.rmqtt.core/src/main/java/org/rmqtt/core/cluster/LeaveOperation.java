@@ -115,6 +115,10 @@ final class LeaveOperation {
     }
 
     private CompletableFuture<?> announce() {
+        if (cluster.unreplicated.isHere()) {
+            LOG.warn(
+                    "Leaving the cluster with retained or delayed messages that other nodes may lack; start this node again before you remove it");
+        }
         parts.log().close();
         barrier = new LeaveBarrier(cluster.hub.peers().stream().map(NodeRef::id).toList());
         LeaveWatch watch =

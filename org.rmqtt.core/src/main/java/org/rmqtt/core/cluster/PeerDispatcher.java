@@ -30,6 +30,7 @@ record PeerDispatcher(
         RetainedCopies retainedCopies,
         Liveness liveness,
         Witnesses witnesses,
+        UnreplicatedData unreplicated,
         StateReplica replica,
         Counters counters)
         implements PeerItems {
@@ -94,6 +95,7 @@ record PeerDispatcher(
         witnesses.onHeartbeat(fromNode, heartbeat);
         liveness.onHeartbeat(fromNode, heartbeat);
         retained.onHeartbeat(fromNode, heartbeat);
+        unreplicated.onHeartbeat(fromNode, heartbeat);
         if (replica.contradicts(heartbeat.getDigestIndex(), heartbeat.getDigest())) {
             counters.add(Counter.STATE_MISMATCH);
             LOG.error(

@@ -55,13 +55,13 @@ record ReplicaMetrics(long one, Map<String, Long> waiting) {
         return new ReplicaMetrics(one, waiting);
     }
 
-    /** How many sessions are available, but have fewer replicas than the nodes that are up could provide. */
-    static long underReplicated(BrokerState state, int replicas) {
+    /** How many sessions are available, but have fewer replicas than the nodes that are up could provide, or only one among several members. */
+    static long underReplicated(BrokerState state, int replicas, int members) {
         List<Long> up = state.nodes().stream().map(NodeRef::id).toList();
         return state.copies().entrySet().stream()
                 .filter(each -> {
                     long there = each.getKey().stream().filter(up::contains).count();
-                    return there > 0 && there < Math.min(replicas, up.size());
+                    return there > 0 && there < Math.min(replicas, Math.max(up.size(), Math.min(2, members)));
                 })
                 .mapToLong(Map.Entry::getValue)
                 .sum();

@@ -20,6 +20,7 @@ import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedRepairProto;
+import org.rmqtt.wire.RetainedWatermarksProto;
 
 /**
  * One anti-entropy pass that sends another node the retained messages it lacks. The peer names the buckets whose digests differ, is
@@ -49,6 +50,8 @@ final class RetainedRepair {
     private @Nullable Consumer<List<Integer>> awaitedReply;
     private long progressNanos;
     private boolean isEnded;
+    private boolean isComplete;
+    private RetainedWatermarksProto watermarks = RetainedWatermarksProto.getDefaultInstance();
 
     RetainedRepair(
             RetainedMessages retained,
@@ -66,7 +69,8 @@ final class RetainedRepair {
         this.onEnd = onEnd;
     }
 
-    void start(boolean peerUnderstandsOffers) {
+    void start(boolean peerUnderstandsOffers, RetainedWatermarksProto current) {
+        watermarks = current;
         usesOffers = peerUnderstandsOffers;
         progressNanos = hub.env().nanoTime();
         watch();
@@ -89,6 +93,16 @@ final class RetainedRepair {
         } else if (!isEnded) {
             loop.schedule(this::watch, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    /** Whether the peer has been sent everything that this node had at the start. */
+    boolean isComplete() {
+        return isComplete;
+    }
+
+    private void complete() {
+        isComplete = true;
+        end();
     }
 
     void end() {
@@ -182,8 +196,10 @@ final class RetainedRepair {
             }));
         } else if (next < topics.size()) {
             offerNext();
+        } else if (usesOffers) {
+            ask(RetainedRepairProto.newBuilder().setLast(true).setWatermarks(watermarks), none -> complete());
         } else {
-            end();
+            complete();
         }
     }
 

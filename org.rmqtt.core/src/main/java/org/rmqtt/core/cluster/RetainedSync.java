@@ -9,9 +9,12 @@ import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.HeartbeatProto;
 import org.rmqtt.wire.ItemProto;
 import org.rmqtt.wire.RetainedRepairProto;
+import org.rmqtt.wire.RetainedWatermarkProto;
+import org.rmqtt.wire.RetainedWatermarksProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,6 +54,9 @@ final class RetainedSync {
     /** Whether this node's store must not decide what the cluster retains. */
     private boolean isSuspect;
 
+    /** The number of this node's storage; 0 before the first heartbeat. */
+    private volatile long store;
+
     private boolean hasJoined;
     private long joinedNanos;
     private long grownNanos;
@@ -71,6 +77,18 @@ final class RetainedSync {
         boolean understandsOffers;
         boolean sending;
         long lastSentNanos;
+        boolean isIncomplete;
+
+        /** The other node's watermarks when this one last had all its messages, and this node's generation then. */
+        RetainedWatermarksProto caughtUpWith;
+
+        long caughtUpGeneration = -1;
+
+        /** This node's generation when the other one began its repair; -1 if it has not. */
+        long repairGeneration = -1;
+
+        /** The incarnation of the other node that has been sent all messages of this one; null if none has. */
+        NodeRef replicatedTo;
 
         /** Begins with what another node says first. */
         Comparison(boolean wasSettled, long nowNanos) {
@@ -87,14 +105,11 @@ final class RetainedSync {
         this.nanos = nanos;
     }
 
-    /** This node has a place in the cluster. What others may have removed so long ago that nobody knows is discarded. */
+    /** This node has a place in the cluster. What others may have removed so long ago that no tombstone is left is held back. */
     void joined(boolean isStoreSuspect) {
         long since = outage.ended(hub.env().currentTimeMillis());
         if (since != 0 && !hub.peers().isEmpty()) {
-            LOG.warn(
-                    "This node was offline for longer than tombstones are stored: {} older retained messages are"
-                            + " discarded and replicated again",
-                    retained.discardBefore(since));
+            retained.doubtBefore(since);
         }
         synchronized (this) {
             if (isStoreSuspect && !hasJoined) {
@@ -113,20 +128,39 @@ final class RetainedSync {
         }
     }
 
+    /** Adds the retained messages to a heartbeat, which already names this node's storage. */
+    synchronized void describe(HeartbeatProto.Builder heartbeat) {
+        store = heartbeat.getStore();
+        heartbeat.setRetainedSettled(settle()).setRetainedSuspect(isSuspect).setRetainedRepair(true);
+        RetainedMessages.Summary summary = retained.summary(store);
+        heartbeat
+                .setRetainedDigest(summary.digest())
+                .setRetainedIncomplete(summary.isIncomplete())
+                .setRetainedWatermarks(summary.watermarks());
+    }
+
     /**
-     * What a store has brought is old. If another node was there before this one, what that one has not was removed; if there
-     * is none, it is what the cluster retains.
+     * Decides on the old messages that this node holds back. One is discarded if a node that was there before has received it, and no
+     * longer has it. All others are replicated.
      *
      * @return whether that is decided
      */
     synchronized boolean settle() {
         List<Comparison> others =
                 hub.peers().stream().map(peer -> comparisons.get(peer.id())).toList();
-        if (others.stream().anyMatch(other -> other != null && knowsBetter(other) && other.equal)) {
-            int discarded = retained.discardDoubtful();
-            if (discarded > 0) {
-                LOG.warn("Discarded {} persisted retained messages: the cluster no longer has them", discarded);
+        long generation = retained.summary(store).generation();
+        List<Comparison> witnesses = others.stream()
+                .filter(other -> other != null && knowsBetter(other) && other.caughtUpGeneration == generation)
+                .toList();
+        if (!witnesses.isEmpty()) {
+            int discarded = 0;
+            for (Comparison witness : witnesses) {
+                discarded += retained.discardDeleted(witness.caughtUpWith, this::isOwn);
             }
+            if (discarded > 0) {
+                LOG.info("Discarded {} retained messages that were deleted while this node was offline", discarded);
+            }
+            retained.trustStore();
             settled = true;
         } else if (nanos.getAsLong() - joinedNanos > SETTLE_NANOS
                 && others.stream().noneMatch(other -> other == null || knowsBetter(other))) {
@@ -141,28 +175,41 @@ final class RetainedSync {
         return other.wasSettled || isSuspect && !other.isSuspect;
     }
 
-    synchronized boolean isSuspect() {
-        return isSuspect;
+    /** A suspect storage has got a new number. */
+    private boolean isOwn(RetainedWatermarkProto watermark) {
+        NodeRef own = hub.own();
+        return watermark.getStore() == store || isSuspect && own != null && watermark.getNode() == own.id();
+    }
+
+    /** Whether every other node has been sent the retained messages of this one, and one of them could store them. */
+    synchronized boolean isReplicated() {
+        List<NodeRef> peers = List.copyOf(hub.peers());
+        if (peers.isEmpty() || retained.count() == 0) {
+            return true;
+        }
+        RetainedMessages.Summary own = retained.summary(store);
+        return !own.holdsBack()
+                && peers.stream()
+                        .allMatch(peer -> comparisons.containsKey(peer.id())
+                                && peer.equals(comparisons.get(peer.id()).replicatedTo))
+                && (own.isIncomplete() || peers.stream().anyMatch(peer -> !comparisons.get(peer.id()).isIncomplete));
     }
 
     /** Another node has sent a heartbeat. */
     synchronized void onHeartbeat(long node, HeartbeatProto heartbeat) {
-        compare(node, heartbeat.getRetainedDigest(), heartbeat.getRetainedSettled());
-        comparisons.get(node).isSuspect = heartbeat.getRetainedSuspect();
-        comparisons.get(node).understandsOffers = heartbeat.getRetainedRepair();
-    }
-
-    /**
-     * Another node has said what it has.
-     *
-     * @param isSettled what it says of {@link #settle}
-     */
-    synchronized void compare(long node, long digest, boolean isSettled) {
         outage.heard(hub.env().currentTimeMillis());
-        Comparison comparison =
-                comparisons.computeIfAbsent(node, id -> new Comparison(isSettled, nanos.getAsLong() - 1));
-        comparison.isSettled = isSettled;
-        comparison.equal = digest == retained.digest();
+        Comparison comparison = comparisons.computeIfAbsent(
+                node, id -> new Comparison(heartbeat.getRetainedSettled(), nanos.getAsLong() - 1));
+        comparison.isSettled = heartbeat.getRetainedSettled();
+        comparison.isSuspect = heartbeat.getRetainedSuspect();
+        comparison.isIncomplete = heartbeat.getRetainedIncomplete();
+        comparison.understandsOffers = heartbeat.getRetainedRepair();
+        RetainedMessages.Summary own = retained.summary(store);
+        comparison.equal = heartbeat.getRetainedDigest() == own.digest();
+        if (comparison.equal) {
+            caughtUp(comparison, heartbeat.getRetainedWatermarks(), own.generation());
+            comparison.replicatedTo = own.holdsBack() ? null : hub.peer(node);
+        }
         comparison.differences = comparison.equal ? 0 : comparison.differences + 1;
         long now = nanos.getAsLong();
         if (comparison.differences >= 2 && !comparison.sending && now - comparison.lastSentNanos > REST_NANOS) {
@@ -172,11 +219,32 @@ final class RetainedSync {
         }
     }
 
+    private void caughtUp(Comparison comparison, RetainedWatermarksProto watermarks, long sinceGeneration) {
+        retained.caughtUp(watermarks, sinceGeneration);
+        comparison.caughtUpWith = watermarks;
+        comparison.caughtUpGeneration = sinceGeneration;
+    }
+
+    /** While publishers keep the digests different, only a whole repair shows that this node has caught up. */
+    private synchronized void trackRepair(long node, RetainedRepairProto request) {
+        Comparison comparison = comparisons.get(node);
+        if (comparison != null && request.getDigestsCount() > 0) {
+            comparison.repairGeneration = retained.summary(store).generation();
+        } else if (comparison != null && request.hasWatermarks()) {
+            caughtUp(comparison, request.getWatermarks(), comparison.repairGeneration);
+        }
+    }
+
     private void repair(long node, Comparison comparison) {
+        RetainedMessages.Summary own = retained.summary(store);
+        NodeRef peer = hub.peer(node);
         RetainedRepair repair = new RetainedRepair(retained, hub, loop, node, () -> ++lastRequest, ended -> {
             repairs.remove(node, ended);
             synchronized (this) {
                 comparison.sending = false;
+                if (ended.isComplete() && !own.holdsBack()) {
+                    comparison.replicatedTo = peer;
+                }
             }
         });
         RetainedRepair outdated = repairs.put(node, repair);
@@ -187,7 +255,7 @@ final class RetainedSync {
         synchronized (this) {
             understandsOffers = comparison.understandsOffers;
         }
-        repair.start(understandsOffers);
+        repair.start(understandsOffers, own.watermarks());
     }
 
     boolean isBacklogged() {
@@ -211,6 +279,7 @@ final class RetainedSync {
             loop.schedule(() -> answer(node, request, copies), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             return;
         }
+        trackRepair(node, request);
         RetainedRepairProto.Builder reply = RetainedRepairProto.newBuilder()
                 .setReply(true)
                 .setRequest(request.getRequest())

@@ -70,13 +70,18 @@ public final class Views {
             String trouble,
             long oneCopySeconds,
             int replicas,
+            long unreplicatedNodes,
             boolean hasLeft) {
         LogStatus status = log == null
                 ? new LogStatus("", trouble.isEmpty() ? "none" : "down", "", 0, 0, -1, List.of(), Map.of(), Map.of())
                 : log.status();
         Map<String, Long> figures = figures(status, ReplicaMetrics.of(state), oneCopySeconds);
         if (member) {
-            figures.put("sessions_under_replicated", ReplicaMetrics.underReplicated(state, replicas));
+            figures.put(
+                    "sessions_under_replicated",
+                    ReplicaMetrics.underReplicated(
+                            state, replicas, status.members().size()));
+            figures.put("nodes_with_unreplicated_data", unreplicatedNodes);
             figures.put("sessions_backfilling", (long) state.backfilling());
         }
         if (hasLeft) {

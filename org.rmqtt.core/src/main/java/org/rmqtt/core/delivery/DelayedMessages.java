@@ -1,14 +1,18 @@
 package org.rmqtt.core.delivery;
 
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.rmqtt.api.broker.DelayedView;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
@@ -38,13 +42,25 @@ public final class DelayedMessages {
     /** A new primary briefly holds the messages of an inbox three times: as records, parsed, and decoded. */
     private static final int MIN_CLUSTER_PARTS = 3;
 
+    private static final int MOVE_MESSAGES = 1000;
+    private static final long MOVE_BYTES = 1 << 20;
+    private static final Comparator<Waiting> BY_DUE_TIME =
+            Comparator.<Waiting>comparingLong(each -> each.dueNanos).thenComparingLong(each -> each.order);
+
     private final Environment env;
     private final MemoryBudget budget;
     private final SessionLoop loop;
     private final Publisher publisher;
     private final Passage passage;
-    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>(
-            Comparator.<Waiting>comparingLong(each -> each.dueNanos).thenComparingLong(each -> each.order));
+
+    /** The messages that only this node stores. */
+    private final PriorityQueue<Waiting> local = new PriorityQueue<>(BY_DUE_TIME);
+
+    /** Those that it is moving to its replicas. */
+    private final Set<Waiting> moving = new LinkedHashSet<>();
+
+    private final PriorityQueue<Waiting> adopted = new PriorityQueue<>(BY_DUE_TIME);
+    private final AtomicInteger unreplicated = new AtomicInteger();
     private final AtomicInteger count = new AtomicInteger();
     private volatile int max = MAX_DEFAULT;
     private volatile boolean immediate = true;
@@ -152,7 +168,8 @@ public final class DelayedMessages {
                 () -> {
                     long nanos = env.nanoTime();
                     long millis = env.currentTimeMillis();
-                    return waiting.stream()
+                    return Stream.of(local, moving, adopted)
+                            .flatMap(Collection::stream)
                             .map(each -> new DelayedView(
                                     DirectTopics.shown(each.message),
                                     millis + TimeUnit.NANOSECONDS.toMillis(each.dueNanos - nanos)))
@@ -218,12 +235,13 @@ public final class DelayedMessages {
     }
 
     private void await(Message message, long delayMillis, Journal keptIn, long number, Adopter adopter) {
+        unreplicated.addAndGet(adopter == null ? 1 : 0);
         long due = env.nanoTime() + TimeUnit.MILLISECONDS.toNanos(delayMillis);
         loop.execute(() -> {
             Waiting added = new Waiting(message, due, keptIn, number);
             added.adopter = adopter;
             added.order = order++;
-            waiting.add(added);
+            (adopter == null ? local : adopted).add(added);
             if (delayMillis > 0) {
                 loop.schedule(this::release, delayMillis, TimeUnit.MILLISECONDS);
             } else {
@@ -238,10 +256,7 @@ public final class DelayedMessages {
     public void keepIn(Journal newJournal, Runnable done) {
         journal = newJournal;
         loop.execute(() -> {
-            for (Waiting each : waiting) {
-                if (each.adopter != null) {
-                    continue;
-                }
+            for (Waiting each : Stream.concat(moving.stream(), local.stream()).toList()) {
                 if (newJournal != null && each.journal != newJournal) {
                     long left = TimeUnit.NANOSECONDS.toMillis(each.dueNanos - env.nanoTime());
                     each.number = newJournal.append(new DelayedRecord(each.message, env.currentTimeMillis() + left));
@@ -270,11 +285,55 @@ public final class DelayedMessages {
         await(message, Math.max(0, dueMillis - now), keptIn, number, adopter);
     }
 
+    /** How many messages only this node stores. */
+    public int unreplicated() {
+        return unreplicated.get();
+    }
+
+    /** Moves the messages that this node has accepted outside its cluster to the replicas. */
+    public void replicate() {
+        if (unreplicated() > 0) {
+            loop.execute(this::moveBatch);
+        }
+    }
+
+    private void moveBatch() {
+        if (!moving.isEmpty() || !replicas.isOn()) {
+            return;
+        }
+        long nanos = env.nanoTime();
+        long millis = env.currentTimeMillis();
+        long bytes = 0;
+        while (!local.isEmpty() && moving.size() < env.batchLimit(MOVE_MESSAGES) && bytes < MOVE_BYTES) {
+            Waiting next = local.remove();
+            moving.add(next);
+            bytes += Weight.of(next.message);
+            replicas.store(
+                    next.message,
+                    millis + TimeUnit.NANOSECONDS.toMillis(next.dueNanos - nanos),
+                    isAdopted -> loop.execute(() -> moved(next, isAdopted)));
+        }
+    }
+
+    /** After a crash before the drop, the message is moved again, and the inbox recognizes its number. */
+    private void moved(Waiting message, boolean isAdopted) {
+        moving.remove(message);
+        if (isAdopted) {
+            drop(message);
+            uncount(message.message);
+            unreplicated.decrementAndGet();
+            moveBatch();
+        } else {
+            local.add(message);
+            release();
+        }
+    }
+
     /** Another node publishes the messages of an inbox from now on. */
     public void withdraw(Adopter adopter) {
         loop.execute(() -> {
-            waiting.stream().filter(each -> each.adopter == adopter).forEach(each -> uncount(each.message));
-            waiting.removeIf(each -> each.adopter == adopter);
+            adopted.stream().filter(each -> each.adopter == adopter).forEach(each -> uncount(each.message));
+            adopted.removeIf(each -> each.adopter == adopter);
         });
     }
 
@@ -283,13 +342,21 @@ public final class DelayedMessages {
         budget.add(Holder.DELAYED, -PLACE - Weight.of(message));
     }
 
+    /** The queue whose first message is due first. */
+    private PriorityQueue<Waiting> earliest() {
+        return adopted.isEmpty() || !local.isEmpty() && BY_DUE_TIME.compare(local.peek(), adopted.peek()) < 0
+                ? local
+                : adopted;
+    }
+
     private void release() {
         long now = env.nanoTime();
-        while (!waiting.isEmpty() && waiting.peek().dueNanos - now <= 0) {
+        while (!earliest().isEmpty() && earliest().peek().dueNanos - now <= 0) {
             if (!passage.enter(() -> loop.execute(this::release))) {
                 return;
             }
-            Waiting due = waiting.poll();
+            Waiting due = earliest().poll();
+            unreplicated.addAndGet(due.adopter == null ? -1 : 0);
             Message message = due.message;
             uncount(message);
             if (!message.isExpired(env.currentTimeMillis())) {

@@ -3,6 +3,7 @@ package org.rmqtt.core.feed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,6 +30,7 @@ import org.rmqtt.core.routing.RoutingTable;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -121,6 +123,11 @@ public final class Feeds {
 
     long self() {
         return self;
+    }
+
+    boolean isRemoved(long node) {
+        Set<Long> members = cluster.members();
+        return !members.isEmpty() && !members.contains(node);
     }
 
     RoutingTable routing() {
@@ -254,13 +261,11 @@ public final class Feeds {
         isLooking = true;
         List<NodeFeed> feeds = List.copyOf(open.values());
         List<Retiring> ending = List.copyOf(retiring.values());
-        List<Seat> seats = Stream.concat(
-                        feeds.stream().flatMap(NodeFeed::seats), ending.stream().map(Retiring::seat))
-                .toList();
+        List<String> clientIds = seats(feeds, ending).map(Seat::clientId).toList();
         boolean isMember = cluster.isMember();
         // as a node that is alone, it would unsubscribe the common queues, which the other nodes still fill
         boolean isLeaving = cluster.isLeaving();
-        cluster.read(state -> Sight.of(state, self, seats))
+        cluster.read(state -> Sight.of(state, clientIds))
                 .whenCompleteAsync(
                         (sight, failure) -> {
                             isLooking = false;
@@ -274,20 +279,28 @@ public final class Feeds {
                         loop);
     }
 
-    private record Sight(Map<Seat, Seat.Seen> seats, int rank) {
-        static Sight of(BrokerState state, long self, List<Seat> seats) {
+    private static Stream<Seat> seats(List<NodeFeed> feeds, List<Retiring> ending) {
+        return Stream.concat(
+                feeds.stream().flatMap(NodeFeed::seats), ending.stream().map(Retiring::seat));
+    }
+
+    /** The queues by client id, those of them that belong to one node, and the nodes that are up. */
+    private record Sight(Map<String, Seat.Seen> queues, Set<String> nodeQueues, List<Long> up) {
+        static Sight of(BrokerState state, List<String> clientIds) {
+            Set<String> nodeQueues = new HashSet<>(state.nodeFeeds());
             return new Sight(
-                    seats.stream()
-                            .collect(Collectors.toMap(
-                                    seat -> seat, seat -> Seat.Seen.of(state.client(seat.clientId())))),
-                    (int) state.nodes().stream()
-                            .filter(node -> node.id() < self)
-                            .count());
+                    Stream.concat(clientIds.stream(), nodeQueues.stream())
+                            .distinct()
+                            .collect(Collectors.toMap(id -> id, id -> Seat.Seen.of(state, id))),
+                    nodeQueues,
+                    state.nodes().stream().map(NodeRef::id).toList());
         }
     }
 
     private void act(Sight sight, boolean isMember, List<NodeFeed> feeds, List<Retiring> ending) {
-        sight.seats.forEach((seat, seen) -> seat.see(seen, hasTicked));
+        Set<Long> nodes = sight.nodeQueues.stream().map(InnerIds::nodeOfFeed).collect(Collectors.toSet());
+        feeds.forEach(feed -> feed.track(nodes, sight.nodeQueues));
+        seats(feeds, ending).forEach(seat -> seat.see(sight.queues.get(seat.clientId()), hasTicked));
         hasTicked = false;
         for (Retiring each : ending) {
             if (isRetired(each, isMember)) {
@@ -296,7 +309,7 @@ public final class Feeds {
             }
         }
         CompletableFuture<Void> apart = leaving;
-        feeds.forEach(feed -> feed.act(isMember, apart != null && isMember, sight.rank));
+        feeds.forEach(feed -> feed.act(isMember, apart != null && isMember, sight.up));
         if (apart != null && (!isMember || feeds.stream().allMatch(NodeFeed::isApart))) {
             apart.complete(null);
         }

@@ -1,10 +1,12 @@
 package org.rmqtt.core.feed;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -17,7 +19,8 @@ import org.rmqtt.state.InnerIds;
 
 /**
  * A feed on one node. A node that is alone reads a queue of its own, the nodes of a cluster a common one: so two queues of
- * one name never meet when a node joins. The one that is not current any more is read to its end first (ADR 63).
+ * one name never meet when a node joins. The one that is not current any more is read to its end first (ADR 63). So is
+ * the queue of another node that no longer reads it.
  */
 class NodeFeed implements Feed {
     /** The node that has the content of a vacant queue is given so many looks to take it; each further node as many more. */
@@ -28,6 +31,11 @@ class NodeFeed implements Feed {
     private final Set<String> filters;
     private final Seat own;
     private final Seat common;
+    private final Function<SessionLoop, FeedConnection> connector;
+
+    /** The queues of other nodes, by node id. */
+    private final Map<Long, Seat> foreign = new ConcurrentSkipListMap<>();
+
     private final CompletableFuture<Void> ready = new CompletableFuture<>();
     private volatile boolean isPaused;
     private volatile boolean isClosed;
@@ -39,6 +47,7 @@ class NodeFeed implements Feed {
         this.feeds = feeds;
         this.settings = settings;
         this.filters = filters;
+        this.connector = connector;
         own = feeds.seat(InnerIds.feed(feeds.self(), settings.name()), connector);
         common = feeds.seat(InnerIds.feed(0, settings.name()), connector);
     }
@@ -62,7 +71,25 @@ class NodeFeed implements Feed {
     }
 
     Stream<Seat> seats() {
-        return Stream.of(own, common);
+        return Stream.concat(Stream.of(own, common), foreign.values().stream());
+    }
+
+    /** Follows the queues that some other nodes have for this feed. */
+    void track(Set<Long> nodes, Set<String> clientIds) {
+        foreign.values()
+                .removeIf(seat -> !clientIds.contains(seat.clientId())
+                        && seat.connection().isEmpty());
+        for (long node : nodes) {
+            String clientId = InnerIds.feed(node, name());
+            if (node != feeds.self() && clientIds.contains(clientId)) {
+                foreign.computeIfAbsent(node, id -> feeds.seat(clientId, connector));
+            }
+        }
+    }
+
+    /** Whether the common queue waits until the earlier ones are empty, also on other nodes. */
+    boolean isOrderedAcrossNodes() {
+        return false;
     }
 
     Stream<FeedConnection> connections() {
@@ -72,12 +99,15 @@ class NodeFeed implements Feed {
     /**
      * Does what follows from what the seats have seen.
      *
-     * @param rank the place of this node among those that are up, from 0
+     * @param up the nodes that are up
      */
-    void act(boolean isMember, boolean isLeaving, int rank) {
+    void act(boolean isMember, boolean isLeaving, List<Long> up) {
         if (isClosed) {
             return;
         }
+        int rank = (int) up.stream().filter(node -> node < feeds.self()).count();
+        // this node needs its id if it leaves the cluster
+        own.takeOver();
         Seat current = isMember && !isLeaving && !settings.onEveryNode() ? common : own;
         Seat former = current == own ? common : own;
         target = current.exists() ? current : former.exists() ? former : null;
@@ -88,6 +118,7 @@ class NodeFeed implements Feed {
                         && (current.hasFilters() || settings.filters().isEmpty());
         if (isLeaving) {
             common.release();
+            foreign.values().forEach(Seat::release);
         } else if (former.exists()) {
             // other nodes may not have on_every_node yet
             former.takeAfter(former == common && isMember ? Feeds.ABANDONED_LOOKS : 0);
@@ -95,17 +126,44 @@ class NodeFeed implements Feed {
                 former.retire();
             }
         }
-        former.connection().ifPresent(open -> open.flow(!isPaused));
-        current.connection()
-                .ifPresent(open -> open.flow(!isPaused && former.connection().isEmpty()));
+        if (!isLeaving && isCovered) {
+            adoptForeign(isMember, up, rank);
+        }
+        List<Seat> earlier = seats().filter(seat -> seat != current).toList();
+        earlier.forEach(seat -> seat.connection().ifPresent(open -> open.flow(!isPaused)));
+        boolean waits = earlier.stream()
+                .anyMatch(seat -> seat.connection().isPresent()
+                        || current == common && isOrderedAcrossNodes() && seat.isAvailable());
+        current.connection().ifPresent(open -> open.flow(!isPaused && !waits));
         if (isCovered && target != null) {
             ready.complete(null);
         }
     }
 
+    private void adoptForeign(boolean isMember, List<Long> up, int rank) {
+        foreign.forEach((node, seat) -> {
+            if (!seat.isAvailable()) {
+                seat.release();
+            } else if (!isMember) {
+                // this node has had another id
+                if (!seat.isAway()) {
+                    seat.takeAfter(0);
+                }
+            } else if (settings.onEveryNode()) {
+                if (!up.contains(node) && feeds.isRemoved(node)) {
+                    seat.takeAfter(seat.isAway() ? STEP_LOOKS * (rank + 1) : 0);
+                }
+            } else if (common.isHeld()) {
+                seat.takeAfter(up.contains(node) ? Feeds.ABANDONED_LOOKS : 0);
+            }
+            seat.retire();
+        });
+    }
+
     /** Whether the node could go on alone without missing a message or taking the common queue along. */
     boolean isApart() {
-        return common.connection().isEmpty() && !common.isHeld() && own.isSubscribed();
+        return own.isSubscribed()
+                && seats().allMatch(seat -> seat == own || seat.connection().isEmpty() && !seat.isHeld());
     }
 
     /** The client id of the queue that a message is appended to now; empty while there is no queue. */

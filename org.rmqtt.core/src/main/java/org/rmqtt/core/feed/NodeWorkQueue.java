@@ -16,6 +16,7 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
 
     private final Feeds feeds;
     private final AtomicInteger window;
+    private final boolean hasFilter;
 
     private NodeWorkQueue(
             Feeds feeds,
@@ -31,6 +32,7 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
                 loop -> new LeaseConnection(loop, settings, filters, window::get, maxLeasedBytes, reader, feeds::poke));
         this.feeds = feeds;
         this.window = window;
+        this.hasFilter = !filters.isEmpty();
     }
 
     static NodeWorkQueue of(Feeds feeds, Settings queue, Consumer<List<Lease>> reader) {
@@ -62,8 +64,14 @@ final class NodeWorkQueue extends NodeFeed implements WorkQueue {
 
     @Override
     public boolean isOwnedBy(long node) {
-        return feeds.routing().isOwner(node, InnerIds.feed(0, name()))
-                || feeds.routing().isOwner(node, InnerIds.feed(node, name()));
+        return feeds.routing().isOwner(node, InnerIds.feed(node, name()))
+                || seats().anyMatch(seat -> feeds.routing().isOwner(node, seat.clientId()));
+    }
+
+    /** Dead letters have no filter. They stay until an operator acts, and must not hide later ones. */
+    @Override
+    boolean isOrderedAcrossNodes() {
+        return hasFilter;
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;
 
@@ -14,13 +15,20 @@ final class Seat {
     private static final int QUIET_LOOKS = 4;
 
     /** What the shared state says of the queue; the owner is 0 if there is none. */
-    record Seen(long owner, boolean isOnline, List<String> filters) {
-        static Seen of(ClientRecord client) {
+    record Seen(long owner, boolean isOnline, boolean isAvailable, List<String> filters) {
+        static final Seen NONE = new Seen(0, false, false, List.of());
+
+        static Seen of(BrokerState state, String clientId) {
+            ClientRecord client = state.client(clientId);
             return client == null
-                    ? new Seen(0, false, List.of())
+                    ? NONE
                     : new Seen(
                             client.owner().id(),
                             client.isOnline(),
+                            client.inbox() == null
+                                    || state.nodes().stream()
+                                            .anyMatch(node ->
+                                                    client.inbox().copies().contains(node.id())),
                             client.subscriptions().stream()
                                     .map(Subscription::text)
                                     .filter(text -> !text.equals(Subscription.FULL))
@@ -33,7 +41,7 @@ final class Seat {
     private final Function<String, FeedConnection> connector;
     private volatile FeedConnection connection;
     private final AtomicBoolean wasAppendedTo = new AtomicBoolean();
-    private Seen seen = Seen.of(null);
+    private Seen seen = Seen.NONE;
     private int vacantLooks;
     private int quietLooks;
 
@@ -79,6 +87,11 @@ final class Seat {
         return seen.owner != 0;
     }
 
+    /** Whether it exists, and a node that has its content is up. */
+    boolean isAvailable() {
+        return seen.isAvailable;
+    }
+
     /** Whether another node reads it. */
     boolean isElsewhere() {
         return seen.isOnline && seen.owner != self;
@@ -106,6 +119,13 @@ final class Seat {
     /** Connects if it has been vacant for so many looks. */
     void takeAfter(int looks) {
         if (connection == null && !isElsewhere() && vacantLooks >= looks) {
+            connection = connector.apply(clientId);
+        }
+    }
+
+    /** Connects although another node reads it. */
+    void takeOver() {
+        if (connection == null && isElsewhere()) {
             connection = connector.apply(clientId);
         }
     }

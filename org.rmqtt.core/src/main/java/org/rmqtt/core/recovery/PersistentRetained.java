@@ -49,6 +49,10 @@ public final class PersistentRetained implements PersistentPart {
 
     @Override
     public boolean take(long number, KeptProto record) {
+        if (record.hasRetainedWatermarks()) {
+            recovery.add(number, record.getRetainedWatermarks());
+            return true;
+        }
         if (record.hasTombstone()) {
             recovery.add(number, record.getTombstone());
             return true;

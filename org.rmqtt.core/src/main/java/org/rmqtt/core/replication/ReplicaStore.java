@@ -94,6 +94,11 @@ public final class ReplicaStore {
         this.clients = clients;
     }
 
+    /** Whether this node has a replica of an inbox, or is about to get one. */
+    public boolean has(long inbox) {
+        return places.containsKey(inbox);
+    }
+
     /** How many inboxes there are. */
     public int size() {
         return places.size();

@@ -13,6 +13,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.retain.RetainedTombstones.Tombstone;
 import org.rmqtt.wire.KeptTombstoneProto;
+import org.rmqtt.wire.RetainedWatermarksProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +53,7 @@ public final class RetainedJournal {
         private final List<Long> outdated = new ArrayList<>();
         private long cacheBytesLeft = payloads.cacheLimit() - payloads.residentBytes();
         private long lastRecord;
+        private RetainedWatermarksProto watermarks = RetainedWatermarksProto.getDefaultInstance();
 
         private Recovery() {}
 
@@ -74,6 +76,12 @@ public final class RetainedJournal {
             tombstone.record = record;
             supersede(tombstone.topic);
             deletions.put(tombstone.topic, tombstone);
+        }
+
+        /** The same for the watermarks, which are written again after the recovery. */
+        public void add(long record, RetainedWatermarksProto proto) {
+            watermarks = proto;
+            outdated.add(record);
         }
 
         private void supersede(String topic) {
@@ -118,6 +126,9 @@ public final class RetainedJournal {
                 } else {
                     journal.drop(slot.record);
                 }
+            }
+            if (payloads.isPersistent() && journal.losses() == 0) {
+                tombstones.watermarks.merge(recovery.watermarks);
             }
             payloads.trim();
         }

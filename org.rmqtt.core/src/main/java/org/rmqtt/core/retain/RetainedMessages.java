@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -22,6 +23,8 @@ import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.retain.RetainedVersions.Version;
+import org.rmqtt.wire.RetainedWatermarkProto;
+import org.rmqtt.wire.RetainedWatermarksProto;
 
 /**
  * The retained messages of a node. The index is in memory and is matched without a lock; a message is in memory too, or must be
@@ -70,6 +73,9 @@ public final class RetainedMessages {
 
     /** How many slots are doubtful. Each heartbeat asks for them, and must not walk the index for none. */
     private volatile int doubtful;
+
+    /** Rises when this node forgets versions or recovers doubtful messages, which invalidates a repair in progress. */
+    private long generation;
 
     private RetainedVersions versions;
     private long ownNode;
@@ -142,6 +148,7 @@ public final class RetainedMessages {
         isStarved = false;
         lacksStorage = false;
         if (versions != null) {
+            generation += withheld.size();
             withheld.keySet().forEach(versions::forget);
             withheld.clear();
         }
@@ -276,6 +283,7 @@ public final class RetainedMessages {
 
     /** Removes messages whose records are gone, without tombstones, so that other nodes send them again. Under the lock. */
     void lose(List<RetainedSlot> lost) {
+        forgetWatermarks();
         lost.forEach(this::delete);
         incidents.lost(lost.size(), lost.get(lost.size() - 1).topic());
     }
@@ -285,6 +293,7 @@ public final class RetainedMessages {
         trie.add(slot);
         payloads.added(slot);
         if (env.currentTimeMillis() - slot.createdMillis() > REMEMBERED_MILLIS) {
+            generation++;
             setDoubtful(slot, true);
         } else if (versions != null) {
             know(slot, versionOf(slot));
@@ -393,10 +402,20 @@ public final class RetainedMessages {
         onChange = listener;
     }
 
-    /** The store may be outdated: what it brought counts only if other nodes have it too. Right after {@link #replicate}. */
+    /** The store may be outdated: what it brought is held back from other nodes. Right after {@link #replicate}. */
     public synchronized void doubtStore() {
+        forgetWatermarks();
+        doubt(slot -> slot.createdMillis() < startMillis);
+    }
+
+    private void forgetWatermarks() {
+        generation++;
+        tombstones.watermarks.clear();
+    }
+
+    private void doubt(Predicate<RetainedSlot> which) {
         trie.forEach(slot -> {
-            if (slot.createdMillis() < startMillis) {
+            if (which.test(slot)) {
                 setDoubtful(slot, true);
                 versions.forget(slot);
             }
@@ -411,29 +430,63 @@ public final class RetainedMessages {
     }
 
     /**
-     * This node has what a cluster retains that has gone on meanwhile: what a store brought beside that was removed long ago.
+     * Discards the doubtful messages that another node has once received, and so must have deleted. This node has all of its messages.
      *
-     * @return how many messages it was
+     * @param isOwn which of that node's watermarks describe this node's storage
+     * @return how many messages were discarded
      */
-    public int discardDoubtful() {
-        return doubtful == 0 ? 0 : discard(slot -> slot.isDoubtful);
+    public int discardDeleted(RetainedWatermarksProto other, Predicate<RetainedWatermarkProto> isOwn) {
+        if (doubtful == 0) {
+            return 0;
+        }
+        LongPredicate wasReceived;
+        synchronized (this) {
+            wasReceived = tombstones.watermarks.receivedBy(other, isOwn);
+        }
+        return discard(slot -> slot.isDoubtful && wasReceived.test(slot.createdMillis()));
+    }
+
+    /** Holds back the messages from before an outage, which was longer than tombstones are stored. After {@link #replicate}. */
+    public synchronized void doubtBefore(long millis) {
+        long before = RetainedVersions.timeOf(millis);
+        versions.forgetIf((topic, version) -> version.time() < before && withheld.remove(topic) != null);
+        doubt(slot -> slot.hasVersion && slot.versionTime < before);
     }
 
     /**
-     * Forgets what is kept since before a time: this node has missed what others removed for longer than removals are
-     * remembered. What is still there comes back from other nodes.
+     * The retained messages of this node at one moment.
      *
-     * @return how many messages it was
+     * @param generation differs from an earlier one if this node has forgotten versions, or recovered doubtful messages, since
+     * @param holdsBack whether some messages are doubtful, and so are not in the digest
+     * @param isIncomplete whether the digest counts messages that this node has refused
+     * @param watermarks those that a node with the same messages may adopt
      */
-    public int discardBefore(long millis) {
-        long before = RetainedVersions.timeOf(millis);
-        synchronized (this) {
-            if (versions == null) {
-                return 0;
-            }
-            versions.forgetIf((topic, version) -> version.time() < before && withheld.remove(topic) != null);
+    public record Summary(
+            long digest,
+            long generation,
+            boolean holdsBack,
+            boolean isIncomplete,
+            RetainedWatermarksProto watermarks) {}
+
+    /** {@code store} identifies this node's storage; 0 if it is not known yet. */
+    public synchronized Summary summary(long store) {
+        RetainedWatermarksProto.Builder watermarks = tombstones.watermarks.toProto();
+        if (versions == null || doubtful > 0 || !withheld.isEmpty()) {
+            watermarks.clear();
+        } else if (store != 0 && versions.newestMillis() > 0) {
+            watermarks.addWatermarks(RetainedWatermarkProto.newBuilder()
+                    .setNode(ownNode)
+                    .setStore(store)
+                    .setMillis(Math.min(versions.newestMillis(), env.currentTimeMillis())));
         }
-        return discard(slot -> slot.hasVersion && slot.versionTime < before);
+        return new Summary(digest(), generation, doubtful > 0, !withheld.isEmpty(), watermarks.build());
+    }
+
+    /** This node has been sent all messages of a node with these watermarks, beginning at a generation. */
+    public synchronized void caughtUp(RetainedWatermarksProto other, long sinceGeneration) {
+        if (generation == sinceGeneration && withheld.isEmpty()) {
+            tombstones.watermarks.merge(other);
+        }
     }
 
     private int discard(Predicate<RetainedSlot> which) {

@@ -26,6 +26,9 @@ final class RetainedTombstones {
 
     private long newestTime;
 
+    /** The evidence of earlier deletions. */
+    final RetainedWatermarks watermarks;
+
     /** One deletion, and its journal record. */
     static final class Tombstone implements JournalRecord {
         final String topic;
@@ -56,6 +59,7 @@ final class RetainedTombstones {
     /** {@code journal} supplies the journal that persists retained messages, or null. */
     RetainedTombstones(Supplier<@Nullable Journal> journal) {
         this.journal = journal;
+        this.watermarks = new RetainedWatermarks(journal);
     }
 
     @Nullable
@@ -100,10 +104,12 @@ final class RetainedTombstones {
     /** Appends those that the journal does not have. */
     void writeAll() {
         byTopic.values().forEach(this::write);
+        watermarks.write();
     }
 
     /** Drops all records; if the journal has been detached, only their numbers are forgotten. */
     void unwriteAll() {
+        watermarks.unwrite();
         byTopic.values().forEach(this::unwrite);
     }
 

@@ -46,6 +46,11 @@ final class RetainedVersions {
         return millis << COUNTER_BITS;
     }
 
+    /** The time of the newest version that this node has seen; 0 if there is none. */
+    long newestMillis() {
+        return last >>> COUNTER_BITS;
+    }
+
     /** A version that is newer than all that this node has seen. */
     Version next(long node, boolean removed, long nowMillis) {
         last = Math.max(Math.max(last, tombstones.newestTime()) + 1, timeOf(nowMillis));

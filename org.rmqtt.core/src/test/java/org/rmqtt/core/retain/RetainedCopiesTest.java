@@ -133,10 +133,11 @@ class RetainedCopiesTest {
         long left = System.currentTimeMillis() + 1;
         other.accept(message("removed", ""));
         other.sweep(System.currentTimeMillis() + RetainedMessages.REMEMBERED_MILLIS + 10_000);
-        assertThat(away.discardBefore(left)).isEqualTo(2);
-        assertThat(away.count()).isZero();
+        adoptWatermarks(other, away, 1);
+        away.doubtBefore(left);
         copy(away, other);
         copy(other, away);
+        assertThat(discardDeleted(away, other)).isOne();
         assertThat(topics(away)).containsExactly("kept");
         assertThat(topics(other)).containsExactly("kept");
         assertThat(away.digest()).isEqualTo(other.digest());
@@ -148,8 +149,8 @@ class RetainedCopiesTest {
         away.accept(message("before", "1"));
         long left = System.currentTimeMillis();
         away.merge(new Copy("meanwhile", message("meanwhile", "1"), RetainedVersions.timeOf(left + 5000), 1));
-        away.discardBefore(left + 1000);
-        assertThat(topics(away)).containsExactly("meanwhile");
+        away.doubtBefore(left + 1000);
+        assertThat(away.topics()).containsExactly("meanwhile");
     }
 
     /** A store as a process finds it at its start. */
@@ -203,7 +204,8 @@ class RetainedCopiesTest {
         copy(other, back);
         copy(back, other);
         assertThat(back.digest()).isEqualTo(other.digest());
-        assertThat(back.discardDoubtful()).isEqualTo(1);
+        adoptWatermarks(other, node(1, new Kept(message("new", "1"))), 1);
+        assertThat(discardDeleted(back, other)).isEqualTo(1);
         assertThat(topics(back)).containsExactly("changed", "kept", "new").isEqualTo(topics(other));
         assertThat(store.messages).containsOnlyKeys("changed", "kept", "new");
         assertThat(back.count()).isEqualTo(3);
@@ -217,8 +219,33 @@ class RetainedCopiesTest {
         RetainedMessages back = node(1, new Kept(old("t", "newer")));
         copy(other, back);
         copy(back, other);
-        assertThat(back.discardDoubtful()).isZero();
+        assertThat(back.summary(1).holdsBack()).isFalse();
         assertThat(new String(RetainedContent.select(other, "t", 0).get(0).payload()))
                 .isEqualTo("newer");
+    }
+
+    @Test
+    void oldMessagesFromAJoiningNodeAreNotDeletedByANodeThatHasYetToReceiveThem() {
+        RetainedMessages first = node(1, 0);
+        RetainedMessages lagging = node(2, 0);
+        first.accept(message("new", "1"));
+        copy(first, lagging);
+        adoptWatermarks(lagging, first, 1);
+        RetainedMessages joining = node(3, new Kept(old("old", "1")));
+        joining.trustStore();
+        copy(joining, first);
+        adoptWatermarks(first, joining, 3);
+
+        first.doubtBefore(LONG_AGO + 1000);
+
+        assertThat(discardDeleted(first, lagging)).isZero();
+    }
+
+    private static void adoptWatermarks(RetainedMessages to, RetainedMessages from, long store) {
+        to.caughtUp(from.summary(store).watermarks(), to.summary(0).generation());
+    }
+
+    private static int discardDeleted(RetainedMessages first, RetainedMessages second) {
+        return first.discardDeleted(second.summary(2).watermarks(), watermark -> watermark.getStore() == 1);
     }
 }

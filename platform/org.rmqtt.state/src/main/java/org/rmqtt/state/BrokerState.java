@@ -299,6 +299,11 @@ public final class BrokerState {
         return clients.grantOf(claim);
     }
 
+    /** The client ids of the queues that feeds have for a single node. Call it while nothing is applied. */
+    public List<String> nodeFeeds() {
+        return List.copyOf(data.nodeFeeds);
+    }
+
     /** All clients, in no order. */
     public Collection<ClientRecord> clients() {
         return Collections.unmodifiableCollection(data.clients.values());

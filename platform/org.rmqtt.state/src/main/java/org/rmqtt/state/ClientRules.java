@@ -243,6 +243,7 @@ final class ClientRules {
         data.subscriptions.forgetAll(client);
         client.online = false;
         data.clients.remove(client.clientId());
+        data.nodeFeeds.remove(client.clientId());
         data.copies.change(client.inbox, null);
         data.observer().removed(client, why);
     }

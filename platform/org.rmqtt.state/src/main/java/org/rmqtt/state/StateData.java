@@ -5,7 +5,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongPredicate;
 import org.rmqtt.state.Command.NodeRef;
@@ -18,6 +20,10 @@ final class StateData {
 
     final CopyCounts copies = new CopyCounts();
     final Map<String, ClientRecord> clients = new ConcurrentHashMap<>();
+
+    /** The ids of the clients that are the queue of a feed on one node. */
+    final Set<String> nodeFeeds = new TreeSet<>();
+
     final Obligations obligations = new Obligations(this);
     final SubscriptionBook subscriptions = new SubscriptionBook(this);
     final SettingsBook settings = new SettingsBook();
@@ -108,6 +114,9 @@ final class StateData {
         ClientRecord client = new ClientRecord(clientId);
         client.cut = cut;
         clients.put(clientId, client);
+        if (InnerIds.nodeOfFeed(clientId) > 0) {
+            nodeFeeds.add(clientId);
+        }
         return client;
     }
 

@@ -520,7 +520,20 @@ public final class InboxMover implements StateObserver, Inboxes {
         // a snapshot tells no observer what has changed
         keeper.placed(client);
         boolean isHere = client.owner().id() == ownNode;
-        if (isHere && session != null && isOfTerm(session, place)) {
+        if (session != null && isImportUnfinished(client)) {
+            InboxPlace imported = new InboxPlace(place.id(), place.id(), place.id(), place.copies());
+            session.loop().execute(() -> {
+                if (!session.isEnded()
+                        && !session.isReplicated()
+                        && session.inbox().isPersistent()) {
+                    lead(session, imported);
+                }
+            });
+            leaves(place, session);
+            if (isHere) {
+                comes(client, ownNode);
+            }
+        } else if (isHere && session != null && isOfTerm(session, place)) {
             StateInstaller.adopt(client, session);
             session.loop().execute(() -> placed(session));
         } else if (isHere && session != null && !session.isReplicated() && (place.term() == place.id() || !isMember)) {
@@ -541,6 +554,18 @@ public final class InboxMover implements StateObserver, Inboxes {
             }
         }
         return true;
+    }
+
+    /**
+     * Whether an earlier attempt to join has imported a session, and has ended before this node made it a replica. The standalone
+     * session then has the only records of that inbox. The client may be null.
+     */
+    public boolean isImportUnfinished(ClientRecord client) {
+        InboxPlace place = isMember || client == null ? null : client.inbox();
+        return place != null
+                && place.term() != place.id()
+                && place.copies().equals(List.of(ownNode))
+                && !store.has(place.id());
     }
 
     private static boolean isOfTerm(Session session, InboxPlace place) {

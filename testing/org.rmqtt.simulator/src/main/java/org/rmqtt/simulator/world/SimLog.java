@@ -114,6 +114,13 @@ public final class SimLog {
         }
     }
 
+    /** Makes some nodes the only members. */
+    public void setMembers(Long... nodeIds) {
+        commit();
+        removed.addAll(members);
+        List.of(nodeIds).forEach(this::addMember);
+    }
+
     /** Adds a node that was removed. */
     public void addMember(long nodeId) {
         if (removed.remove(nodeId)) {

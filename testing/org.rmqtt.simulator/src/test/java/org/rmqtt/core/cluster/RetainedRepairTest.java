@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.wire.RetainedWatermarksProto;
 
 /** A repair of a node whose release does not understand offers. */
 class RetainedRepairTest {
@@ -49,7 +50,7 @@ class RetainedRepairTest {
                             throw new AssertionError("an earlier release does not answer requests");
                         },
                         ended::complete)
-                .start(false));
+                .start(false, RetainedWatermarksProto.getDefaultInstance()));
         nodes.await(ended);
         nodes.hop();
 

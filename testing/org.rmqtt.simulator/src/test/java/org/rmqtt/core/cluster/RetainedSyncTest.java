@@ -15,6 +15,7 @@ import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.topic.tree.TopicTrees;
+import org.rmqtt.wire.HeartbeatProto;
 
 /** What becomes of an old message of a store when its node joins others. */
 class RetainedSyncTest {
@@ -66,16 +67,41 @@ class RetainedSyncTest {
         }
     }
 
+    private void compare(long peer, long digest, boolean isSettled) {
+        sync.onHeartbeat(
+                peer,
+                HeartbeatProto.newBuilder()
+                        .setRetainedDigest(digest)
+                        .setRetainedSettled(isSettled)
+                        .build());
+    }
+
     @Test
-    void whatANodeThatWasThereBeforeDoesNotHaveWasRemoved() {
-        sync.compare(2, NOTHING_RETAINED, true);
+    void aMessageThatTheOtherNodeNeverHadIsReplicated() {
+        compare(2, NOTHING_RETAINED, true);
+        assertThat(sync.isReplicated()).isFalse();
         assertThat(sync.settle()).isTrue();
-        assertThat(retained.count()).isZero();
+        assertThat(retained.topics()).containsExactly("old");
+        assertThat(sync.isReplicated()).isFalse();
+        compare(2, retained.digest(), true);
+        assertThat(sync.isReplicated()).isTrue();
+    }
+
+    @Test
+    void aMessageThatTheOtherNodeHasRefusedIsNotReplicated() {
+        retained.trustStore();
+        sync.onHeartbeat(
+                2,
+                HeartbeatProto.newBuilder()
+                        .setRetainedDigest(retained.digest())
+                        .setRetainedIncomplete(true)
+                        .build());
+        assertThat(sync.isReplicated()).isFalse();
     }
 
     @Test
     void nothingIsDecidedBeforeItHasWhatTheOtherOneHas() {
-        sync.compare(2, 77, true);
+        compare(2, 77, true);
         seconds = 100;
         assertThat(sync.settle()).isFalse();
         assertThat(retained.count()).isEqualTo(1);
@@ -83,11 +109,11 @@ class RetainedSyncTest {
 
     @Test
     void nodesThatStartTogetherKeepWhatTheirStoresBring() {
-        sync.compare(2, NOTHING_RETAINED, false);
+        compare(2, NOTHING_RETAINED, false);
         assertThat(sync.settle()).isFalse();
         seconds = 11;
         assertThat(sync.settle()).isTrue();
-        sync.compare(2, NOTHING_RETAINED, true);
+        compare(2, NOTHING_RETAINED, true);
         sync.settle();
         assertThat(retained.topics()).hasSize(1);
     }
@@ -102,9 +128,9 @@ class RetainedSyncTest {
     @Test
     void aNodeIsWholeWhenItHasWhatANodeHasThatWasThereBefore() {
         assertThat(sync.isWhole()).as("nobody has been heard of").isFalse();
-        sync.compare(2, 77, true);
+        compare(2, 77, true);
         assertThat(sync.isWhole()).isFalse();
-        sync.compare(2, retained.digest(), true);
+        compare(2, retained.digest(), true);
         assertThat(sync.isWhole()).isTrue();
         assertThat(sync.wasWhole()).isTrue();
         sync.joined(false);
@@ -115,23 +141,23 @@ class RetainedSyncTest {
     void toBeEqualToANodeThatHasJustStartedTooSaysNothingWhileAnotherOneKnowsMore() {
         NodeRef own = new NodeRef(1, 1);
         node.cluster.hub.join(own, List.of(own, new NodeRef(2, 2), new NodeRef(3, 3)));
-        sync.compare(2, retained.digest(), false);
+        compare(2, retained.digest(), false);
         assertThat(sync.isWhole()).as("node 3 has not been heard of").isFalse();
-        sync.compare(3, 77, true);
+        compare(3, 77, true);
         assertThat(sync.isWhole()).isFalse();
-        sync.compare(3, retained.digest(), true);
+        compare(3, retained.digest(), true);
         assertThat(sync.isWhole()).isTrue();
     }
 
     @Test
     void nodesThatStartTogetherWaitForNobody() {
-        sync.compare(2, retained.digest(), false);
+        compare(2, retained.digest(), false);
         assertThat(sync.isWhole()).isTrue();
     }
 
     @Test
     void theWaitForRetainedMessagesEndsWhenNoFurtherOnesCome() {
-        sync.compare(2, 77, true);
+        compare(2, 77, true);
         assertThat(sync.isWhole()).isFalse();
         seconds = 9;
         retained.merge(new RetainedMessages.Copy("late", message("late"), 1L << 20, 2));
@@ -144,7 +170,7 @@ class RetainedSyncTest {
 
     @Test
     void theFirstRepairIsAwaitedForAsLongAsItMakesProgress() {
-        sync.compare(2, 77, true);
+        compare(2, 77, true);
         for (seconds = 0; seconds <= 600; seconds += 8) {
             sync.offered(false);
             assertThat(sync.isWhole()).as("after %d s", seconds).isFalse();
@@ -155,7 +181,7 @@ class RetainedSyncTest {
 
     @Test
     void theWaitForRetainedMessagesHasAnEnd() {
-        sync.compare(2, 77, true);
+        compare(2, 77, true);
         for (seconds = 0; seconds <= 120; seconds += 8) {
             retained.merge(new RetainedMessages.Copy("t" + seconds, message("t" + seconds), 1L << 20, 2));
             assertThat(sync.isWhole()).as("after %d s", seconds).isFalse();
