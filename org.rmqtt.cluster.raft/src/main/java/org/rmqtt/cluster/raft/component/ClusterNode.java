@@ -578,12 +578,17 @@ public final class ClusterNode implements AutoCloseable {
     /** Unregisters the log while it still works, then closes the server and the network. */
     @Override
     public void close() {
+        close(false);
+    }
+
+    /** The same; if the process ends, the other node of a pair is left with a quorum. */
+    public void close(boolean processEnds) {
         if (state instanceof Closed) {
             return;
         }
         Threads.end(main);
         unregister();
-        resign();
+        resign(processEnds);
         closeDiscovery();
         submitter.close();
         waiting.shutdownNow();
@@ -607,10 +612,10 @@ public final class ClusterNode implements AutoCloseable {
         }
     }
 
-    private void resign() {
+    private void resign(boolean processEnds) {
         try {
             if (state instanceof Running running && network.network() != null) {
-                membership.resign(running.server(), network.network());
+                membership.resign(running.server(), network.network(), processEnds);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -146,8 +146,9 @@ public final class RaftComponent implements Services {
         readiness.unregister();
         if (node != null) {
             backup.unregister();
-            node.close();
-            if (context.getBundle(0).getState() == Bundle.STOPPING) {
+            boolean processEnds = context.getBundle(0).getState() == Bundle.STOPPING;
+            node.close(processEnds);
+            if (processEnds) {
                 node.awaitTermination();
             }
         }

@@ -15,7 +15,6 @@ import org.rmqtt.cluster.raft.settings.RaftSettings;
 /** The membership changes that the leader makes without a request: it maintains the voters, and removes nodes that stay down. Thread-safe. */
 final class Autopilot {
     private static final Duration NOTICE_VALIDITY = Duration.ofSeconds(10);
-    private static final int MIN_MEMBERS = 3;
 
     /** When each node last said that it is shutting down. */
     private final Map<Long, Long> notices = new ConcurrentHashMap<>();
@@ -57,7 +56,7 @@ final class Autopilot {
     private static Optional<Change> removal(RaftNode leader, DiscoverySettings discovery) {
         if (discovery == null
                 || discovery.removeAfter().isZero()
-                || leader.members().size() <= Math.max(MIN_MEMBERS, discovery.minMembers())) {
+                || leader.members().size() <= discovery.minMembers()) {
             return Optional.empty();
         }
         return leader.silentMillis().entrySet().stream()

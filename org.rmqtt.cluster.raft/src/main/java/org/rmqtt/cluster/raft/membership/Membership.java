@@ -3,6 +3,7 @@ package org.rmqtt.cluster.raft.membership;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,9 @@ import org.slf4j.LoggerFactory;
 public final class Membership {
     /** The subject with which a node tells the leader that it is shutting down. */
     public static final String RESIGN = "raft.resign";
+
+    /** The request of a node whose process ends. It is empty if only the plug-in stops, and from older releases. */
+    private static final byte[] PROCESS_ENDS = {1};
 
     private static final Logger LOG = LoggerFactory.getLogger(Membership.class);
     private static final String NOT_LEADER = "it is not the leader";
@@ -122,20 +126,24 @@ public final class Membership {
         }
     }
 
-    /** Before a shutdown, gives this node's vote to a non-voter, if there is one. Blocks for at most four seconds. */
-    public void resign(RaftNode current, PeerNetwork network) throws InterruptedException {
+    /**
+     * Before a shutdown, gives this node's vote to a non-voter, if there is one. One of two voters gives up its vote if its
+     * process ends, so that the other one still has a quorum. Blocks for at most four seconds.
+     */
+    public void resign(RaftNode current, PeerNetwork network, boolean processEnds) throws InterruptedException {
         long deadline = System.nanoTime() + RESIGN_NANOS;
         long own = settings.get().nodeId();
+        boolean leavesPair = processEnds && current.members().size() == 2 && current.leader() != 0;
         while (current.isAlive()
-                && !current.members().stream().allMatch(Peer::voting)
+                && (!current.members().stream().allMatch(Peer::voting) || leavesPair)
                 && deadline - System.nanoTime() > 0) {
             try {
                 if (current.isLeader()) {
-                    if (mayStop(own)) {
+                    if (mayStop(own, processEnds)) {
                         return;
                     }
                     current.giveLeadershipAway();
-                } else if (network.ask(current.leader(), RESIGN, new byte[0])
+                } else if (network.ask(current.leader(), RESIGN, processEnds ? PROCESS_ENDS : new byte[0])
                                 .toCompletableFuture()
                                 .get(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)[0]
                         == 1) {
@@ -228,15 +236,23 @@ public final class Membership {
 
     /** Answers {@link #RESIGN} with 1 if the node may stop, and with 0 if it is to ask again. */
     public byte[] answerResign(PeerNetwork.Question question) {
-        return new byte[] {(byte) (mayStop(question.fromNode()) ? 1 : 0)};
+        return new byte[] {(byte) (mayStop(question.fromNode(), Arrays.equals(question.bytes(), PROCESS_ENDS)) ? 1 : 0)
+        };
     }
 
-    private boolean mayStop(long nodeId) {
+    private boolean mayStop(long nodeId, boolean processEnds) {
         RaftNode current = node.get();
         if (current == null || !current.isLeader()) {
             return false;
         }
         autopilot.noteShutdown(nodeId);
+        if (processEnds && autopilot.plan(current, settings.get()).canLeaveOneVoter(nodeId)) {
+            // a leader transfers its role first
+            if (nodeId != settings.get().nodeId()) {
+                decide(new Change(Change.Kind.DEMOTE, nodeId, ""), nodeId);
+            }
+            return false;
+        }
         steer(current);
         return !changing.get()
                 && current.isStable()

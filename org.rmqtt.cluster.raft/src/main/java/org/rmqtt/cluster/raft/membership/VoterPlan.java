@@ -67,4 +67,11 @@ record VoterPlan(List<Peer> members, long leader, Set<Long> inSync, Set<Long> de
         return members.stream().anyMatch(peer -> peer.voting() && peer.nodeId() == node)
                 && members.stream().anyMatch(peer -> !peer.voting() && !departing.contains(peer.nodeId()));
     }
+
+    /** Whether a node is one of two members that both vote, and the other one stays. */
+    boolean canLeaveOneVoter(long node) {
+        return members.size() == 2
+                && voters() == 2
+                && members.stream().anyMatch(peer -> peer.nodeId() != node && !departing.contains(peer.nodeId()));
+    }
 }

@@ -495,7 +495,8 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Remove unreachable nodes after",
             description = "With discovery, a member that is unreachable for this long is removed; 0 for never. The "
-                    + "cluster does not shrink below `discovery.expect`, `replicas` or three members. A removed"
+                    + "cluster does not shrink below `discovery.expect`, `replicas` or three members, unless"
+                    + " `discovery.expect` and `min_replicas` are 1. A removed"
                     + " node rejoins when it returns.")
     @Takes(value = Takes.Form.DURATION, from = "0s", to = "8760h")
     String discovery_remove__after() default "1m";

@@ -79,7 +79,14 @@ public final class SettingsReader {
                         config.discovery_node__port(),
                         config.discovery_raft__port(),
                         parseDuration(config.discovery_remove__after()),
-                        Math.max(config.discovery_expect(), config.replicas()));
+                        minMembers(config));
+    }
+
+    /** A cluster shrinks below three members only if its settings accept a single node and a single replica. */
+    private static int minMembers(RaftConfig config) {
+        return config.discovery_expect() == 1 && config.min__replicas() == 1
+                ? 1
+                : Math.max(3, Math.max(config.discovery_expect(), config.replicas()));
     }
 
     /** The keys that concern the core. */
