@@ -14,8 +14,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -49,6 +49,7 @@ import org.rmqtt.api.bridge.BridgeControl;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.broker.HistogramView;
 import org.rmqtt.api.broker.PluginRegistry;
+import org.rmqtt.api.cluster.Drainable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.ConfigScope;
@@ -99,6 +100,7 @@ import org.rmqtt.http.api.http.Tokens;
 import org.rmqtt.http.api.node.AccessActions;
 import org.rmqtt.http.api.node.BridgeActions;
 import org.rmqtt.http.api.node.ClusterChanges;
+import org.rmqtt.http.api.node.Drain;
 import org.rmqtt.http.api.node.Health;
 import org.rmqtt.http.api.node.NodeActions;
 import org.rmqtt.http.api.node.NodeFacts;
@@ -129,6 +131,11 @@ public final class HttpApi implements ConfigurationListener {
     private static final String HTTP_ENDPOINT = "osgi.http.endpoint";
 
     private final BundleContext context;
+    private final Drain drain;
+
+    @Reference
+    private volatile List<Drainable> drainables = List.of();
+
     private final BrokerRuntime runtime;
     private final ConfigurationAdmin configurations;
     private final List<ListenerInfo> listeners = new CopyOnWriteArrayList<>();
@@ -199,6 +206,12 @@ public final class HttpApi implements ConfigurationListener {
             @Reference AccessControl control,
             Map<String, Object> properties) {
         this.context = context;
+        drain = new Drain(
+                runtime::cluster,
+                this::drainPlugins,
+                this::shutDown,
+                CompletableFuture.delayedExecutor(
+                        1, TimeUnit.SECONDS, task -> new Thread(task, "rmqtt-drain").start()));
         this.runtime = runtime;
         this.configurations = configurations;
         settings = ApiSettings.of(properties);
@@ -234,7 +247,7 @@ public final class HttpApi implements ConfigurationListener {
                 health,
                 () -> listeners,
                 this::alarmMeters,
-                this::drain,
+                drain,
                 tasks);
         queries = new NodeQueries(runtime.nodeId(), actions::run, tasks);
         queries.offerAtOnce("history.latest", with -> history.latest());
@@ -349,17 +362,19 @@ public final class HttpApi implements ConfigurationListener {
         }
     }
 
-    /** Ends the process as SIGTERM does, when the answer has had a second to leave. */
-    private void drain() {
-        LOG.warn("Drain requested through the HTTP API: handing over sessions and shutting down");
-        Executor stopper = task -> new Thread(task, "rmqtt-drain").start();
-        CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, stopper).execute(() -> {
-            try {
-                context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
-            } catch (BundleException | IllegalStateException e) {
-                LOG.error("Failed to stop the OSGi framework: {}", e.getMessage());
-            }
-        });
+    private CompletionStage<Void> drainPlugins() {
+        return CompletableFuture.allOf(drainables.stream()
+                .map(plugin -> plugin.drain().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Ends the process as SIGTERM does. */
+    private void shutDown() {
+        try {
+            context.getBundle(Constants.SYSTEM_BUNDLE_LOCATION).stop();
+        } catch (BundleException | IllegalStateException e) {
+            LOG.error("Failed to stop the OSGi framework: {}", e.getMessage());
+        }
     }
 
     private synchronized void apply() {
@@ -504,6 +519,7 @@ public final class HttpApi implements ConfigurationListener {
 
     @Deactivate
     synchronized void deactivate() {
+        drain.close();
         closed = true;
         close();
         queries.use(null);

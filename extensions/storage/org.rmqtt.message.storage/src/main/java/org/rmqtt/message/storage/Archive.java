@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -195,6 +196,17 @@ final class Archive {
         }
         Finder finder = (record, message, groups) -> read.put(record, message);
         journal.read(records, (number, record) -> found(finder, number, record), () -> done.accept(read));
+    }
+
+    /** Completes when all earlier records are durable. */
+    CompletionStage<Void> sync() {
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        if (isOpen) {
+            journal.whenKept(() -> synced.complete(null));
+        } else {
+            synced.complete(null);
+        }
+        return synced;
     }
 
     void drop(long record) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -16,12 +17,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.api.cluster.Drainable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.wire.ReceiptsProto;
 import org.rmqtt.wire.StoredPageProto;
 import org.rmqtt.wire.StoredQueryProto;
+import org.rmqtt.wire.StoredTransferProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Joins the stores of all nodes. A message is stored on the node where it was published. A new subscription queries every node, and the
  * subscriber's node reports to the storing node what the client has received. Without a cluster, it only delegates to the local store.
  */
-final class ClusterStore implements MessageStore, AutoCloseable {
+final class ClusterStore implements MessageStore, Drainable, AutoCloseable {
     /** The interval at which receipts are sent, and unreachable nodes are probed. */
     static final long TICK_MILLIS = 250;
 
@@ -47,6 +50,11 @@ final class ClusterStore implements MessageStore, AutoCloseable {
 
     private volatile Set<Long> peerIds = Set.of();
     private volatile @Nullable PeerNetwork network;
+    private volatile boolean isDraining;
+
+    /** The last transfer to another node; guarded by this. */
+    private CompletableFuture<Void> transfer = CompletableFuture.completedFuture(null);
+
     private Future<?> ticks = CompletableFuture.completedFuture(null);
 
     /** Takes ownership of an executor with one thread, the <i>cluster thread</i>. */
@@ -80,13 +88,44 @@ final class ClusterStore implements MessageStore, AutoCloseable {
         if (previous != null) {
             previous.answerLater(PeerStore.QUERY, null);
             previous.answerLater(PeerStore.RECEIPTS, null);
+            previous.answerLater(PeerStore.TRANSFER, null);
             ticks.cancel(false);
             thread.execute(peers::clear);
         }
         if (next != null) {
             next.answerLater(PeerStore.QUERY, this::onQuery);
             next.answerLater(PeerStore.RECEIPTS, this::onReceipts);
+            next.answerLater(PeerStore.TRANSFER, this::onTransfer);
             ticks = thread.scheduleWithFixedDelay(this::tick, TICK_MILLIS, TICK_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /** Tries the other nodes in turn. */
+    @Override
+    public synchronized CompletionStage<Void> drain() {
+        isDraining = true;
+        PeerNetwork current = network;
+        if (current != null && transfer.isDone()) {
+            transfer = CompletableFuture.failedFuture(new IllegalStateException("there is none"));
+            for (long node : new TreeSet<>(current.peers())) {
+                transfer = transfer.exceptionallyCompose(failure -> store.transferTo(node, current));
+            }
+            transfer = transfer.exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                    new IllegalStateException("no other node accepts the messages of rmqtt-message-storage ("
+                            + failure.getMessage() + ")")));
+        }
+        return transfer;
+    }
+
+    /** The network or the plug-in is about to stop: moves what has been published since the drain. Blocks. */
+    void finishDrain() {
+        if (isDraining
+                && network != null
+                && !drain().handle((done, failure) -> failure == null)
+                        .toCompletableFuture()
+                        .completeOnTimeout(false, CLOSE_SECONDS, TimeUnit.SECONDS)
+                        .join()) {
+            LOG.warn("Failed to move the last {} stored messages to another node", store.count());
         }
     }
 
@@ -166,6 +205,17 @@ final class ClusterStore implements MessageStore, AutoCloseable {
         }
     }
 
+    private CompletionStage<byte[]> onTransfer(PeerNetwork.Question question) {
+        try {
+            return isDraining
+                    ? CompletableFuture.failedFuture(new IllegalStateException("it is being drained too"))
+                    : store.adopt(StoredTransferProto.parseFrom(question.bytes()))
+                            .thenApply(done -> new byte[0]);
+        } catch (InvalidProtocolBufferException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
     // ---- on the cluster thread
 
     private Collection<PeerStore> currentPeers() {
@@ -205,6 +255,7 @@ final class ClusterStore implements MessageStore, AutoCloseable {
     /** Answers the waiting subscriptions, and closes the local store. */
     @Override
     public void close() {
+        finishDrain();
         try {
             if (network != null) {
                 // the last receipts; their answers are not awaited

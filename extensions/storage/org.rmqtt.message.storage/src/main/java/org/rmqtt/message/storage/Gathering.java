@@ -5,10 +5,13 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
@@ -188,28 +191,17 @@ final class Gathering {
         result.complete(merged);
     }
 
-    /** The newest messages that fit, by creation time. The order within a node is preserved. */
+    /** The newest messages that fit, by creation time. A drain appends old messages to a store, and may leave one in two stores. */
     private List<Message> merge() {
-        Deque<Message> merged = new ArrayDeque<>();
-        while (merged.size() < subscription.most()) {
-            Deque<Message> newest = null;
-            for (Deque<Message> source : sources) {
-                if (!source.isEmpty()
-                        && (newest == null
-                                || source.getLast().createdMillis()
-                                        > newest.getLast().createdMillis())) {
-                    newest = source;
-                }
-            }
-            if (newest == null) {
-                break;
-            }
-            Message message = newest.removeLast();
-            if (subscription.filter().isShared() || !isReceived(message)) {
-                merged.addFirst(message);
-            }
-        }
-        return List.copyOf(merged);
+        Set<List<Long>> seen = new HashSet<>();
+        List<Message> merged = sources.stream()
+                .flatMap(Deque::stream)
+                .filter(message -> subscription.filter().isShared() || !isReceived(message))
+                .filter(message ->
+                        message.number() == 0 || seen.add(List.of(message.number(), message.createdMillis())))
+                .sorted(Comparator.comparingLong(Message::createdMillis))
+                .toList();
+        return List.copyOf(merged.subList(Math.max(0, merged.size() - subscription.most()), merged.size()));
     }
 
     private boolean isReceived(Message message) {

@@ -19,6 +19,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.api.cluster.Drainable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
@@ -50,7 +51,7 @@ public final class MessageStorage implements PluginFigures {
     private final Store store;
     private final ClusterStore cluster;
     private PeerNetwork network;
-    private ServiceRegistration<MessageStore> registration;
+    private ServiceRegistration<?> registration;
     private boolean isOver;
 
     /** Begins; the store is offered when it has what an earlier process has kept. */
@@ -78,9 +79,12 @@ public final class MessageStorage implements PluginFigures {
         }
     }
 
-    synchronized void unsetNetwork(PeerNetwork gone) {
-        if (network == gone) {
-            setNetwork(null);
+    void unsetNetwork(PeerNetwork gone) {
+        cluster.finishDrain();
+        synchronized (this) {
+            if (network == gone) {
+                setNetwork(null);
+            }
         }
     }
 
@@ -134,7 +138,8 @@ public final class MessageStorage implements PluginFigures {
     private synchronized void offer() {
         if (!isOver) {
             cluster.use(network);
-            registration = context.registerService(MessageStore.class, cluster, new Hashtable<>());
+            registration = context.registerService(
+                    new String[] {MessageStore.class.getName(), Drainable.class.getName()}, cluster, new Hashtable<>());
         }
     }
 

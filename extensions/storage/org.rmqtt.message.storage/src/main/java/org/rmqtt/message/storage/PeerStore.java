@@ -14,6 +14,7 @@ import org.slf4j.LoggerFactory;
 /** The message store of another node: sends it queries and receipts, and tracks whether it answers. Confined to the cluster thread. */
 final class PeerStore {
     static final String QUERY = "rmqtt-message-storage.query";
+    static final String TRANSFER = "rmqtt-message-storage.transfer";
     static final String RECEIPTS = "rmqtt-message-storage.receipts";
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerStore.class);

@@ -5,8 +5,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongUnaryOperator;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.wire.ReceiptProto;
 
 /**
  * Who has had what. Whoever subscribes to a filter gets all that it matches, so what is remembered are subscriptions and not
@@ -228,5 +230,30 @@ final class Receipts {
             ended--;
         }
         return isOver;
+    }
+
+    /** The shared groups that have had a message. */
+    Set<String> groupsOf(Stored message) {
+        Set<String> all = new HashSet<>(message.groups);
+        groups.forEach((text, group) -> {
+            if (group.has(message)) {
+                all.add(text);
+            }
+        });
+        return all;
+    }
+
+    /** The receipts of clients as another node stores them. A client that has missed messages gets none, and so may get duplicates. */
+    List<ReceiptProto> export(LongUnaryOperator createdMillisAt) {
+        return clients.entrySet().stream()
+                .filter(client -> client.getValue().missed.isEmpty())
+                .flatMap(client -> client.getValue().receipts.values().stream()
+                        .filter(each -> !each.filter.isShared())
+                        .map(each -> ReceiptProto.newBuilder()
+                                .setClientId(client.getKey())
+                                .setFilter(each.filter.filter())
+                                .setWatermarkMillis(createdMillisAt.applyAsLong(each.until))
+                                .build()))
+                .toList();
     }
 }

@@ -117,4 +117,10 @@ final class RemoteReceipts {
             return filters.isEmpty() ? null : filters;
         });
     }
+
+    List<ReceiptProto> export() {
+        return all.stream()
+                .map(entry -> entry.window.toProto(entry.clientId, entry.filter, 0))
+                .toList();
+    }
 }

@@ -95,7 +95,26 @@ final class Shelf {
 
     /** Takes that message away. */
     Stored removeFirst() {
-        Stored gone = byEnd.remove();
+        return unlink(byEnd.remove());
+    }
+
+    /** All messages, in the order of their numbers. */
+    List<Stored> inOrder() {
+        return byEnd.stream()
+                .sorted(Comparator.comparingLong(each -> each.number))
+                .toList();
+    }
+
+    /** Removes the messages up to a number, and returns them. */
+    List<Stored> removeUpTo(long number) {
+        List<Stored> removed =
+                byEnd.stream().filter(each -> each.number <= number).toList();
+        byEnd.removeIf(each -> each.number <= number);
+        removed.forEach(this::unlink);
+        return removed;
+    }
+
+    private Stored unlink(Stored gone) {
         bytes -= gone.bytes();
         memoryBytes -= gone.memoryBytes();
         cache.remove(gone);

@@ -17,13 +17,16 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.rmqtt.api.backlog.MessageStore;
+import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.wire.GroupMessageProto;
 import org.rmqtt.wire.ReceiptProto;
 import org.rmqtt.wire.StoredCursorProto;
 import org.rmqtt.wire.StoredPageProto;
 import org.rmqtt.wire.StoredQueryProto;
+import org.rmqtt.wire.StoredTransferProto;
 import org.rmqtt.wire.codec.WireMessages;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -199,7 +202,39 @@ final class Store implements MessageStore, AutoCloseable {
                 tasks::add);
     }
 
+    /** Moves all messages to another node. */
+    CompletionStage<Void> transferTo(long node, PeerNetwork network) {
+        return CompletableFuture.supplyAsync(
+                        () -> new StoreTransfer(shelf, archive, receipts, remoteReceipts, tasks::add, node, network),
+                        tasks::add)
+                .thenComposeAsync(StoreTransfer::run, tasks::add)
+                .thenRunAsync(this::makeRoom, tasks::add);
+    }
+
+    /** Stores the messages of a node that is being drained; completes when they are durable. */
+    CompletionStage<Void> adopt(StoredTransferProto page) {
+        return CompletableFuture.completedFuture(page).thenComposeAsync(this::storePage, tasks::add);
+    }
+
     // ---- on the thread of the store
+
+    private CompletionStage<Void> storePage(StoredTransferProto page) {
+        try {
+            for (GroupMessageProto each : page.getMessagesList()) {
+                Message message = WireMessages.decode(each.getMessage());
+                archive.awaitRoom();
+                long record = archive.keep(message, each.getGroupsList());
+                if (record == 0 && archive.isOpen()) {
+                    throw new IOException("its storage is full or unreachable");
+                }
+                add(message, record, Long.MIN_VALUE, each.getGroupsList());
+                makeRoom();
+            }
+            return archive.sync();
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
 
     private void recover() {
         try {

@@ -2,6 +2,7 @@ package org.rmqtt.message.storage;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -270,5 +271,49 @@ class ClusterStoreTest {
 
         assertThat(counter(1, "receipts.dropped")).isBetween(500L, 900L);
         assertThat(counter(2, "receipts.dropped")).isBetween(50L, 200L);
+    }
+
+    @Test
+    void aDrainMovesTheMessagesAndWhoHasReceivedThem(@TempDir Path directory) {
+        nodes.start(1, MEMORY, archive(directory.resolve("1")));
+        nodes.start(2, MEMORY, archive(directory.resolve("2")));
+        publish(1, "t", "one" + " ".repeat(Store.PAGE_BYTES));
+        subscribe(1, "local", "t");
+        subscribe(3, "remote", "t");
+        subscribe(1, "member", "$share/g/t");
+        end(1, "local");
+        end(3, "remote");
+        end(1, "member");
+        nodes.tick();
+        publish(1, "t", "two");
+        publish(2, "t", "three");
+
+        store(1).drain().toCompletableFuture().join();
+        assertThat(store(1).count()).isZero();
+        publish(1, "t", "four");
+        nodes.stop(1);
+        nodes.start(2, MEMORY, archive(directory.resolve("2")));
+
+        assertThat(subscribe(3, "local", "t")).containsExactly("two", "three", "four");
+        assertThat(subscribe(2, "remote", "t")).containsExactly("two", "three", "four");
+        assertThat(subscribe(3, "member", "$share/g/t")).containsExactly("two", "three", "four");
+        assertThat(subscribe(3, "new", "t")).map(String::trim).containsExactly("one", "two", "three", "four");
+        end(3, "new");
+        nodes.tick();
+        nodes.stop(3);
+        assertThat(subscribe(2, "new", "t")).isEmpty();
+    }
+
+    @Test
+    void aDrainFailsUntilSomeNodeAcceptsTheMessages() {
+        publish(1, "t", "one");
+        nodes.stop(2);
+        nodes.stop(3);
+        assertThatThrownBy(store(1).drain().toCompletableFuture()::join).hasMessageContaining("no other node accepts");
+
+        nodes.start(3, MEMORY, Archive.none());
+        store(1).drain().toCompletableFuture().join();
+        nodes.stop(1);
+        assertThat(subscribe(3, "c", "t")).containsExactly("one");
     }
 }

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
-import java.util.stream.Stream;
 import org.rmqtt.http.api.figures.HistoryReplicas;
 import org.rmqtt.http.api.http.Endpoint;
 import org.rmqtt.http.api.http.Json;
 import org.rmqtt.http.api.http.Reply;
 import org.rmqtt.http.api.http.Request;
 import org.rmqtt.http.api.node.ClusterChanges;
+import org.rmqtt.http.api.node.Drain;
 import org.rmqtt.http.api.node.NodeQueries;
 
 /** All endpoints, by RMQTT's paths. */
@@ -77,7 +77,7 @@ public final class Endpoints {
         get(
                 "/health/replicated",
                 "is_replicated",
-                "Startup probe: returns 200 if this node is ready and no session is under-replicated, otherwise 503",
+                "Startup probe: returns 200 if this node is ready and no data is under-replicated, otherwise 503",
                 request -> status(queries.ask(queries.self(), "health"))
                         .thenCombine(queries.ask(queries.self(), "cluster"), Endpoints::replicated));
         for (String what : List.of("cluster", "listeners")) {
@@ -248,9 +248,9 @@ public final class Endpoints {
 
     private static Reply replicated(Reply health, JsonElement cluster) {
         JsonObject metrics = cluster.getAsJsonObject().getAsJsonObject("figures");
-        boolean isReplicated = Stream.of("sessions_under_replicated", "sessions_backfilling")
-                .map(metrics::get)
-                .allMatch(sessions -> sessions == null || sessions.getAsLong() == 0);
+        boolean isReplicated = metrics.entrySet().stream()
+                .noneMatch(metric -> Drain.countsUnreplicated(metric.getKey())
+                        && metric.getValue().getAsLong() > 0);
         return isReplicated ? yesOrNo(health) : new Reply(503, "text/plain", "not replicated");
     }
 

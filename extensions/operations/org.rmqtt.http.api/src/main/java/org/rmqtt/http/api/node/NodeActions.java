@@ -43,7 +43,7 @@ public final class NodeActions {
     private final Health health;
     private final Supplier<List<ListenerInfo>> listeners;
     private final Supplier<JsonArray> alarmMeters;
-    private final Runnable drain;
+    private final Drain drain;
     private final TaskFigures tasks;
 
     /**
@@ -63,7 +63,7 @@ public final class NodeActions {
             Health health,
             Supplier<List<ListenerInfo>> listeners,
             Supplier<JsonArray> alarmMeters,
-            Runnable drain,
+            Drain drain,
             TaskFigures tasks) {
         this.runtime = runtime;
         this.facts = facts;
@@ -118,10 +118,7 @@ public final class NodeActions {
                         "queue.letters.retry",
                         "queue.letters.purge" -> queues.run(what, with);
                 case "nodes.give.up" -> giveUp(with);
-                case "drain" -> {
-                    drain.run();
-                    yield done(new JsonPrimitive("ok"));
-                }
+                case "drain" -> drain.start().thenApply(started -> new JsonPrimitive("ok"));
                 default -> plugins.run(what, with);
             };
         } catch (IOException | RuntimeException e) {
