@@ -111,19 +111,34 @@ final class Site implements AutoCloseable {
     private void configurePackage(Node node) throws IOException {
         Path link = node.path("/opt/rmqtt/config");
         Files.createSymbolicLink(link, Files.move(link, node.path("/etc/rmqtt")));
-        List<String> plugins = new ArrayList<>(production.plugins.keySet());
-        if (deployment.isCluster()) {
-            plugins.add(0, Production.RAFT);
-            node.edit("plugins/" + Production.RAFT, Map.of("secret", Production.quote(production.secret)));
-        }
+
         node.edit(
                 "rmqtt",
                 Map.of(
                         "node.id",
                         Integer.toString(node.ordinal),
                         "plugins.default_startups",
-                        Production.quote(plugins)));
+                        Production.quote(production.plugins.keySet())));
         node.edit("plugins/" + Production.HTTP_API, Map.of("http_bearer_token", Production.quote(Production.TOKEN)));
+        if (deployment.isCluster()) {
+            enableCluster(node);
+        }
+    }
+
+    /** Configures a node of the Debian package for a cluster of the present nodes. */
+    void enableCluster(Node node) throws IOException {
+        List<String> plugins = new ArrayList<>(production.plugins.keySet());
+        plugins.add(0, Production.RAFT);
+        node.edit("rmqtt", Map.of("plugins.default_startups", Production.quote(plugins)));
+        node.edit(
+                "plugins/" + Production.RAFT,
+                Map.of(
+                        "secret",
+                        Production.quote(production.secret),
+                        "node_grpc_addrs",
+                        addresses(5363),
+                        "raft_peer_addrs",
+                        addresses(6003)));
     }
 
     void writeSecrets(Node node) throws IOException {
@@ -186,10 +201,15 @@ final class Site implements AutoCloseable {
     }
 
     void start(Node node) throws Exception {
+        start(node, Map.of());
+    }
+
+    void start(Node node, Map<String, String> moreEnvironment) throws Exception {
         if (node.isUpToDate() && !Files.exists(node.path(Node.DATA + "/bundles"))) {
             ClassArchive.lendBundles(node.path(Node.DATA));
         }
         Map<String, String> variables = new HashMap<>(environment);
+        variables.putAll(moreEnvironment);
         switch (deployment) {
             case DEB, LISTS ->
                 node.start(
