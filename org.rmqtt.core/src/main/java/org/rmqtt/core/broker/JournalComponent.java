@@ -1,90 +1,159 @@
 package org.rmqtt.core.broker;
 
-import java.io.IOException;
-import java.util.Hashtable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.BundleListener;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
 import org.osgi.service.component.annotations.ReferencePolicy;
 import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.condition.Condition;
+import org.rmqtt.api.broker.PluginRegistry;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.plugin.Readiness;
+import org.rmqtt.core.recovery.JournalSupervisor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts the journal of a plug-in behind the running broker. Binding returns when everything is back that an earlier process has
- * kept; listeners wait for that.
+ * Binds the journal of a plug-in to the running broker, and tells an explicit change to memory only from a journal that is absent.
+ * Listeners wait until the journal is recovered.
  */
-@Component(
-        service = {},
-        immediate = true)
-public final class JournalComponent {
+@Component(service = Readiness.class, immediate = true)
+public final class JournalComponent implements Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(JournalComponent.class);
     private static final String PLUGIN = "rmqtt-session-storage";
 
     private final Broker broker;
     private final BundleContext context;
-    private ServiceRegistration<Readiness> readiness;
-    private volatile String trouble = "";
+    private final ScheduledExecutorService thread;
+    private final JournalSupervisor supervisor;
+    private final CompletableFuture<Void> ready = new CompletableFuture<>();
+    private final BundleListener bundles = event -> updateRequirement();
+
+    // guarded by this
+    private boolean isEnabled;
+    /** What the plug-in has said last; it holds during an update. */
+    private boolean isRam;
+    /** The bundle that has offered the last journal, or null. It is expected back while it is marked as started. */
+    private Bundle provider;
 
     /** Works for the running broker. */
     @Activate
     public JournalComponent(@Reference BrokerHolder holder, BundleContext context) {
         this.broker = holder.broker();
         this.context = context;
+        this.thread = broker.env().newExecutor("rmqtt-journal-open", 1);
+        this.supervisor =
+                new JournalSupervisor(broker.journal(), broker.nodeDelivery().journal(), thread);
+        supervisor.opened().thenAccept(ready::complete);
+        broker.journal().restartRequest().thenRunAsync(this::restartNode, thread);
+        context.addBundleListener(bundles);
+    }
+
+    @Deactivate
+    void deactivate() {
+        context.removeBundleListener(bundles);
+        thread.shutdown();
+    }
+
+    /** The launcher starts a new framework when this one has stopped. */
+    private void restartNode() {
+        try {
+            if (!isShuttingDown()) {
+                System.setProperty("rmqtt.restart", "true");
+                context.getBundle(0).stop();
+            }
+        } catch (BundleException e) {
+            LOG.error("Failed to restart the node: {}", e.getMessage());
+        }
+    }
+
+    private boolean isShuttingDown() {
+        return context.getBundle(0).getState() == Bundle.STOPPING;
+    }
+
+    private synchronized void updateRequirement() {
+        if (!isShuttingDown()) {
+            supervisor.setRequired((isEnabled && !isRam) || (provider != null && LogBinding.isToRun(provider)));
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(" + Condition.CONDITION_ID + "=" + PluginRegistry.CONDITION + PLUGIN + ")")
+    synchronized void setEnabled(Condition condition) {
+        isEnabled = true;
+        updateRequirement();
+    }
+
+    synchronized void unsetEnabled(Condition condition) {
+        isEnabled = false;
+        updateRequirement();
+        if (!isShuttingDown()) {
+            ready.complete(null);
+        }
+    }
+
+    @Reference(
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC,
+            target = "(" + Condition.CONDITION_ID + "=rmqtt.storage.type)")
+    synchronized void setStorageType(ServiceReference<Condition> type) {
+        isRam = Boolean.TRUE.equals(type.getProperty("ram"));
+        if (isRam) {
+            provider = provider == type.getBundle() ? null : provider;
+            ready.complete(null);
+        }
+        updateRequirement();
+    }
+
+    void unsetStorageType(ServiceReference<Condition> type) {
+        // it holds until the plug-in says otherwise
     }
 
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
             policyOption = ReferencePolicyOption.GREEDY)
-    synchronized void setJournal(Journal journal) {
-        CompletableFuture<Void> ready = new CompletableFuture<>();
-        readiness = context.registerService(Readiness.class, readiness(ready, journal), new Hashtable<>());
-        try {
-            trouble = "";
-            broker.journal().use(journal);
-        } catch (IOException | RuntimeException e) {
-            // a node whose disk cannot be written serves its clients all the same
-            trouble = "sessions are not persisted: " + e.getMessage();
-            LOG.error("{}", trouble);
+    void setJournal(Journal journal, ServiceReference<Journal> reference) {
+        synchronized (this) {
+            provider = reference.getBundle();
         }
-        ready.complete(null);
+        supervisor.offer(journal);
     }
 
-    private Readiness readiness(CompletableFuture<Void> ready, Journal journal) {
-        return new Readiness() {
-            @Override
-            public String plugin() {
-                return PLUGIN;
-            }
-
-            @Override
-            public CompletionStage<Void> ready() {
-                return ready;
-            }
-
-            @Override
-            public String trouble() {
-                return trouble.isEmpty() ? journal.trouble() : trouble;
-            }
-        };
-    }
-
-    /** The journal works until this returns. When the node stops, clients leave first: what they hold is kept, too. */
-    synchronized void unsetJournal(Journal journal) {
-        if (context.getBundle(0).getState() == Bundle.STOPPING) {
+    /** The journal works until this returns. At a shutdown, clients are disconnected first, so that their last state is persisted. */
+    void unsetJournal(Journal journal) {
+        if (isShuttingDown()) {
             broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
         }
-        broker.journal().leave(journal);
-        readiness.unregister();
+        updateRequirement();
+        supervisor.withdraw(journal);
+    }
+
+    @Override
+    public String plugin() {
+        return PLUGIN;
+    }
+
+    @Override
+    public CompletionStage<Void> ready() {
+        return ready;
+    }
+
+    @Override
+    public String trouble() {
+        return supervisor.trouble();
     }
 }

@@ -119,7 +119,7 @@ final class LogBinding {
                 || (isEnabled.getAsBoolean() && env.nanoTime() - stoppedNanos < grace.toNanos());
     }
 
-    private static boolean isToRun(Bundle bundle) {
+    static boolean isToRun(Bundle bundle) {
         try {
             return bundle.adapt(BundleStartLevel.class).isPersistentlyStarted();
         } catch (IllegalArgumentException | IllegalStateException uninstalled) {

@@ -43,6 +43,7 @@ import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
+import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
@@ -109,6 +110,13 @@ final class NodeRuntime implements BrokerRuntime {
                 && message.qos() != QoS.AT_MOST_ONCE
                 && context.delivery().isRejected(message.topic())) {
             done.completeExceptionally(new IllegalStateException("a queue for this topic is full"));
+            return;
+        }
+        NodeJournal storage = broker.nodeDelivery().journal();
+        if (message.origin().kind() == Origin.Kind.ADMIN
+                && message.qos() != QoS.AT_MOST_ONCE
+                && (storage.awaitsRecovery() || (storage.isOn() && storage.readable() == null))) {
+            done.completeExceptionally(new IllegalStateException("the session storage is not running"));
             return;
         }
         switch (delayed == null

@@ -63,7 +63,7 @@ final class StateMeter implements StateBudget.Usage {
         }
         MemoryBudget memory = broker.memory();
         NodeJournal node = broker.nodeDelivery().journal();
-        JournalAttachment journal = node.latest();
+        JournalAttachment journal = node.current();
         index = journal == null
                 ? 0
                 : journal.records() * (node.isReplicated() ? StateWeight.REPLICATED_RECORD : StateWeight.JOURNAL_RECORD)

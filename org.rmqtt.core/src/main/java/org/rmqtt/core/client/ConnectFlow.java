@@ -334,6 +334,10 @@ final class ConnectFlow {
             refuse(SHUTTING_DOWN);
             return;
         }
+        if (client.context().delivery().persistence().journal().node().awaitsRecovery()) {
+            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage has not opened yet"));
+            return;
+        }
         SessionServices services = client.context().services();
         if (sessionClaim.checkLeftBehind()) {
             refuse(SessionClaim.LEFT_BEHIND);

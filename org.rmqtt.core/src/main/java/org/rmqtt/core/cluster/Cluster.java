@@ -24,7 +24,6 @@ import org.rmqtt.core.cluster.failover.RejoinBarrier;
 import org.rmqtt.core.cluster.failover.SessionLosses;
 import org.rmqtt.core.cluster.failover.StateInstaller;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.env.Futures;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.log.StateReplica;
 import org.rmqtt.core.log.WillPublisher;
@@ -386,7 +385,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     /** The process is about to end, and its listeners are still open: what clients have under way is answered first. */
     public void finish() {
         clientDrain.makeFinal();
-        replicas().identity().processEnds();
+
         if (member() != null) {
             await(clientDrain::finish, FINISH_MILLIS);
         }
@@ -403,6 +402,10 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         if (log() != newLog || member() != null) {
             return Operations.DONE;
         }
+        if (!isMember() && parts.nodeDelivery().journal().awaitsRecovery()) {
+            // the cluster would take this node for one with an empty disk
+            return joinLater(newLog);
+        }
         Membership before = transition(now -> now.isInCluster() ? now : new Membership.Joining(now));
         return new JoinOperation(this, before instanceof Membership.Expelled expelled ? expelled.returning() : null)
                 .run()
@@ -412,9 +415,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     private CompletableFuture<Void> joined(CommandLog newLog) {
         NodeRef ref = member();
         if (ref != null) {
-            heartbeat.start(ref); // behind the surrender of the sessions that have moved
-            Futures.forAll(parts.loops(), (loop, done) -> loop.execute(() -> loop.afterInput(done)))
-                    .thenRunAsync(replicas().identity()::repaired, thread);
+            heartbeat.start(ref);
         }
         // the inboxes get their new marks before the records of their standalone sessions are dropped
         return standalone
@@ -432,6 +433,10 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     private CompletableFuture<Void> retryJoin(CommandLog newLog) {
         transition(now -> now instanceof Membership.Joining joining ? joining.fallback() : now);
         openGate();
+        return joinLater(newLog);
+    }
+
+    private CompletableFuture<Void> joinLater(CommandLog newLog) {
         thread.schedule(() -> operations.submit(() -> join(newLog)), RETRY_MILLIS, TimeUnit.MILLISECONDS);
         return Operations.DONE;
     }

@@ -75,11 +75,7 @@ final class Heartbeat {
                 boolean hasOtherMember = status.members().stream().anyMatch(each -> each.nodeId() != member.id());
                 cluster.replicas().identity().setHasPeers(hasPeers || hasOtherMember);
             }
-            if (hasPeers && cluster.replicas().identity().isDamaged()) {
-                LOG.error("The session storage is damaged; this node fails its sessions over to their other"
-                        + " replicas and rejoins");
-                declareDown(member);
-            }
+
             if (cluster.liveness.isDeafLeader(status, timeout)) {
                 LOG.warn("Leader lost contact with the quorum; stepping down");
                 log.stepDown();

@@ -117,7 +117,7 @@ public final class EvictedQueue {
      */
     public void read(int count, Journal journal, Consumer<List<InboxEntry>> taker) {
         RecordSet records = inbox.log().records();
-        records.attachAsPrimary();
+        records.attachAsSource();
         List<RecordRef> wanted = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             Optional.ofNullable(records.get(removeFirst())).ifPresent(wanted::add);

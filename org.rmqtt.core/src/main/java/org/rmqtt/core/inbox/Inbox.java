@@ -168,7 +168,7 @@ public final class Inbox {
 
     /** Whether entries may be left to the journal when memory is short. */
     public boolean mayEvict() {
-        return log != null && journal().node().latest() != null;
+        return log != null && journal().node().current() != null;
     }
 
     /** The client is connected, and has at most so many messages in flight. */

@@ -175,15 +175,6 @@ public final class InboxLog implements LoopJournal.Syncable {
         drop(number);
     }
 
-    /** Drops the entries that the journal has lost, unless the node fails over because of them; returns their count. */
-    public int dropLost() {
-        long[] lost = records.takeLost();
-        for (long number : lost) {
-            drop(number);
-        }
-        return lost.length;
-    }
-
     /** Sets the other replicas; null for none. */
     public void replicateTo(Followers newFollowers) {
         Followers before = followers;

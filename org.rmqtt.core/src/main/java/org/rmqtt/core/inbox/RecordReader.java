@@ -46,7 +46,7 @@ public final class RecordReader {
         }
     }
 
-    /** Whether any of the records has to be read from a journal. A lost one has to, because a damaged journal holds its reads. */
+    /** Whether any of the records has to be read from a journal. A lost one has to, because a damaged journal finishes no read. */
     public static boolean needsJournal(List<RecordRef> records) {
         return records.stream().anyMatch(record -> record.content() == null && record.kind() != RecordKind.ABSENT);
     }

@@ -4,8 +4,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.function.LongConsumer;
-import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.journal.JournalAttachment;
@@ -54,7 +52,6 @@ public final class RecordSet {
     /** How often the journal had found damage before it got the first of these records. */
     private int earlierLosses;
 
-    private boolean needsRewrite;
     private boolean hasLostRecords;
     private List<KeptInheritedProto> inherited = List.of();
     /** See {@link #wasDroppedEarlier}; ascending. */
@@ -230,7 +227,7 @@ public final class RecordSet {
             table.replace(new RecordRef(number, 0, null, content, RecordKind.ENTRY));
             return;
         }
-        table.replace(write(number, content).withContent(null));
+        table.replace(evicted(write(number, content)));
         if (absent != null) {
             absent.filled(number);
         }
@@ -245,11 +242,7 @@ public final class RecordSet {
         assert owner == null;
         attach();
         old.attach();
-        if (journal == null && old.journal != null) {
-            // the journal is away, and the old records return with it
-            journal = old.journal;
-            needsRewrite = true;
-        }
+
         if (old.journal != journal && old.journal != null) {
             return;
         }
@@ -305,7 +298,11 @@ public final class RecordSet {
             writeMark();
         }
         RecordRef written = write(number, content);
-        table.add(staysInMemory ? written : written.withContent(null));
+        table.add(staysInMemory ? written : evicted(written));
+    }
+
+    private RecordRef evicted(RecordRef written) {
+        return journal.mayEvict() ? written.withContent(null) : written;
     }
 
     private RecordRef write(long number, JournalRecord content) {
@@ -335,10 +332,10 @@ public final class RecordSet {
     /** Removes a record; false if it does not exist. */
     public boolean remove(long number) {
         RecordRef removed = table.remove(number);
-        if (removed != null && absent != null && node.isAttached(journal)) {
+        if (removed != null && absent != null) {
             absent.removed(number);
         }
-        if (removed != null && removed.location() != 0 && node.isAttached(journal)) {
+        if (removed != null && removed.location() != 0) {
             journal.drop(removed.location());
             if (removed.payload() != null) {
                 journal.payloads().release(removed.payload());
@@ -372,10 +369,10 @@ public final class RecordSet {
 
     /** Removes the mark, so that the next process drops the set. */
     public void disown() {
-        if (mark != 0 && node.isAttached(journal)) {
+        if (mark != 0) {
             journal.drop(mark);
         }
-        if (absent != null && node.isAttached(journal)) {
+        if (absent != null) {
             absent.dropAll();
         }
         absent = null;
@@ -398,7 +395,7 @@ public final class RecordSet {
     boolean evict(long number) {
         attach();
         RecordRef record = table.get(number);
-        boolean isStored = record != null && record.location() != 0 && node.retains(journal);
+        boolean isStored = record != null && record.location() != 0 && journal.mayEvict();
         if (isStored) {
             table.replace(record.withContent(null));
         }
@@ -407,7 +404,7 @@ public final class RecordSet {
 
     /** Releases all content that the journal has, and every reference to the objects of a session. */
     public void evictAll() {
-        boolean hasJournal = attach() != null;
+        boolean hasJournal = attach() != null && journal.mayEvict();
         table.forEachLoaded(record -> {
             if (hasJournal) {
                 table.replace(record.withContent(null));
@@ -417,7 +414,7 @@ public final class RecordSet {
         });
     }
 
-    // ---- the journal comes and goes
+    // ---- another journal replaces the current one
 
     /** Whether the locations of the records refer to the current journal, or there is none and has been none. */
     public boolean isCurrent() {
@@ -436,65 +433,8 @@ public final class RecordSet {
     public void attachAsSource() {
         if (attach() != null && hasLostRecords) {
             hasLostRecords = false;
-            if (owner != null && owner.inbox() != 0) {
-                journal.reportIncompleteReplica();
-            }
+            journal.reportIncompleteReplica();
         }
-    }
-
-    /**
-     * The same for the set of a primary. If the server behind the journal has lost the records, the followers may have lost all of theirs,
-     * and a failover would lose the messages in memory too. The primary then stays, and drops the {@linkplain #takeLost lost records}.
-     */
-    public void attachAsPrimary() {
-        if (attach() != null && !journal.isOfferedAgain()) {
-            attachAsSource();
-        }
-    }
-
-    /** The numbers of the records that were lost with a journal, unless that has been reported as damage; each is returned once. */
-    long[] takeLost() {
-        if (!hasLostRecords || journal != node.current()) {
-            return NO_NUMBERS;
-        }
-        hasLostRecords = false;
-        LongStream.Builder lost = LongStream.builder();
-        table.forEach(record -> {
-            if (record.kind() == RecordKind.ENTRY && !record.isAvailableEntry()) {
-                lost.add(record.number());
-            }
-        });
-        return lost.build().toArray();
-    }
-
-    /**
-     * The journal has returned and is about to be rewritten from memory.
-     *
-     * @param survivors gets the locations that must stay, because only the journal has their content
-     */
-    public void stay(JournalAttachment returned, LongConsumer survivors) {
-        if (journal == returned) {
-            return;
-        }
-        use(returned);
-        absent = null;
-        mark = 0;
-        needsRewrite = true;
-        table.forEach(record -> {
-            Payload payload = record.payload();
-            if (record.content() != null
-                    || record.location() == 0
-                    || returned.hasLost(record.location())
-                    || payload != null && returned.hasLost(payload.number())) {
-                forgetLocation(record);
-                return;
-            }
-            survivors.accept(record.location());
-            if (payload != null) {
-                returned.payloads().retain(payload);
-                survivors.accept(payload.number());
-            }
-        });
     }
 
     private void forgetLocation(RecordRef record) {
@@ -509,19 +449,12 @@ public final class RecordSet {
             use(current);
             absent = null;
             mark = 0;
-            needsRewrite = true;
+
             rename();
             // session numbers mean something else in another journal; the session assigns its new one
             owner = owner != null && owner.session() != 0 ? null : owner;
             table.forEach(this::forgetLocation);
-        }
-        if (current != null && needsRewrite) {
-            needsRewrite = false;
-            table.forEachLoaded(record -> {
-                if (record.location() == 0) {
-                    table.replace(write(record.number(), record.content()));
-                }
-            });
+            table.forEachLoaded(record -> table.replace(write(record.number(), record.content())));
             if (owner != null) {
                 writeMark();
             }

@@ -1,9 +1,8 @@
 package org.rmqtt.core.journal;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import org.rmqtt.api.journal.Journal;
@@ -11,41 +10,26 @@ import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.env.Environment;
 
 /**
- * A plug-in's journal for the time between one bind and the next unbind. The core recognises stale record numbers by the identity of
- * their journal, and a plug-in may offer the same object again after it has lost its content. Thread-safe.
+ * One storage, from its recovery until another one replaces it, across restarts of its plug-in. Record numbers are valid only in their
+ * attachment. Thread-safe.
  */
 public final class JournalAttachment implements Journal {
-    private final Journal journal;
-    private final boolean isOfferedAgain;
+    private final JournalSwitch journal;
     private final PayloadStore payloads;
     private final LongAdder records = new LongAdder();
     private final AtomicLong incompleteReplicas = new AtomicLong();
 
-    /** The sorted numbers that recovery found; only set while the journal is rewritten from memory. */
-    private volatile long[] recovered;
-
     private volatile boolean hasChanged;
 
-    /** Each reader waits for one read at a time, which bounds this list. */
-    private final List<Runnable> heldReads = new ArrayList<>();
+    private volatile boolean mayEvict;
+    private volatile long toleratedLosses = Long.MAX_VALUE;
+    private final CompletableFuture<Void> damage = new CompletableFuture<>();
 
-    private long toleratedLosses = Long.MAX_VALUE;
-
-    /** A new identity for the journal. */
-    public JournalAttachment(Environment env, Journal journal) {
-        this(env, journal, false);
-    }
-
-    /** The same for a journal that may be {@linkplain #isOfferedAgain offered again}. */
-    public JournalAttachment(Environment env, Journal journal, boolean isOfferedAgain) {
-        this.journal = journal;
-        this.isOfferedAgain = isOfferedAgain;
+    /** With a null journal, it stands in for a storage that has not opened yet. */
+    public JournalAttachment(Environment env, Journal plugin) {
+        this.journal = new JournalSwitch(env, plugin);
         this.payloads = new PayloadStore(env, journal);
-    }
-
-    /** Whether the previous attachment had the same journal. Its server has then lost data, perhaps that of other nodes too. */
-    public boolean isOfferedAgain() {
-        return isOfferedAgain;
+        this.mayEvict = plugin != null;
     }
 
     /** The messages that several inboxes share. */
@@ -53,20 +37,27 @@ public final class JournalAttachment implements Journal {
         return payloads;
     }
 
-    /** Whether this attaches the given journal. */
-    public boolean wraps(Journal other) {
-        return journal == other;
+    /** The plug-in's side. */
+    public JournalSwitch backend() {
+        return journal;
     }
 
-    /** Sets the sorted numbers of the recovered records, or null when they are no longer needed. */
-    public void setRecovered(long[] numbers) {
-        recovered = numbers;
+    /** Whether records may be released from memory; not while the journal is stopping or absent. */
+    public boolean mayEvict() {
+        return mayEvict;
     }
 
-    /** Whether a record of an earlier attachment is known to be gone from a journal that is being rewritten. */
-    public boolean hasLost(long number) {
-        long[] numbers = recovered;
-        return numbers != null && Arrays.binarySearch(numbers, number) < 0;
+    /** Sets that. */
+    public void setMayEvict(boolean may) {
+        mayEvict = may;
+    }
+
+    /** Another attachment has been written from memory. Pending reads find nothing, unless other nodes may have their records. */
+    public void retire(JournalAttachment successor) {
+        List<Runnable> reads = journal.retire(successor);
+        if (!successor.hasReplicas()) {
+            reads.forEach(Runnable::run);
+        }
     }
 
     private void changed() {
@@ -153,7 +144,8 @@ public final class JournalAttachment implements Journal {
     @Override
     public void read(long[] numbers, Visitor visitor, Runnable done) {
         Runnable finish = () -> {
-            if (!holds(done)) {
+            // the reader would take a missing record for lost, although a replica has it
+            if (!checkDamage()) {
                 done.run();
             }
         };
@@ -164,23 +156,27 @@ public final class JournalAttachment implements Journal {
         }
     }
 
-    private synchronized boolean holds(Runnable done) {
-        return losses() > toleratedLosses && heldReads.add(done);
+    /** Sets how many losses are known; any more are damage. {@link Long#MAX_VALUE} if no other node could repair them. */
+    public void tolerate(long losses) {
+        toleratedLosses = losses;
     }
 
-    /**
-     * Once the journal has found more damage than this, reads do not finish: their readers would take the missing records for lost.
-     *
-     * @return what finishes the reads that are no longer held
-     */
-    public synchronized List<Runnable> tolerate(long losses) {
-        toleratedLosses = losses;
-        if (heldReads.isEmpty() || losses() > losses) {
-            return List.of();
+    /** Whether other nodes may have what this journal loses. */
+    public boolean hasReplicas() {
+        return toleratedLosses != Long.MAX_VALUE;
+    }
+
+    /** Runs an action, on any thread, when {@link #checkDamage} first finds damage. */
+    public void onDamage(Runnable action) {
+        damage.thenRun(action);
+    }
+
+    /** Whether the journal has ever had more losses than are tolerated. No read finishes from then on. */
+    public boolean checkDamage() {
+        if (losses() > toleratedLosses) {
+            damage.complete(null);
         }
-        List<Runnable> released = List.copyOf(heldReads);
-        heldReads.clear();
-        return released;
+        return damage.isDone();
     }
 
     @Override

@@ -227,18 +227,8 @@ public final class LoopJournal {
         return delay > 0;
     }
 
-    /** The journal has gone, perhaps without having written the last group: nobody waits for it any more. */
-    public void abandon() {
-        assert loop.isInside();
-        if (underWay != null) {
-            finish(underWay);
-        }
-    }
-
     private void finish(List<Runnable> group) {
-        if (group != underWay) {
-            return;
-        }
+
         group.forEach(Runnable::run);
         underWay = null;
         if (!fresh.isEmpty() || isAwaited()) {

@@ -13,11 +13,9 @@ public final class NodeJournal {
     private volatile boolean isReplicated;
     private volatile boolean isIndexFull;
 
-    /** The journal that was detached last; its records are available again when it returns. */
-    private volatile JournalAttachment detached;
+    private volatile boolean isRequired;
 
-    /** A journal that has returned and is being rewritten; null otherwise. */
-    private volatile JournalAttachment returning;
+    private volatile boolean hasRecovered;
 
     /** A node without a journal. */
     public NodeJournal(Environment env) {
@@ -33,25 +31,26 @@ public final class NodeJournal {
     public void use(JournalAttachment newJournal, SessionNumbers newSessions) {
         sessions = newSessions;
         journal = newJournal;
-        detached = null;
     }
 
-    /** A journal has returned and is about to be {@linkplain #use used}; the records that survive in it may be dropped already. */
-    public void comesBack(JournalAttachment same) {
-        returning = same;
+    /** Sets whether the configuration demands a journal. */
+    public void setRequired(boolean required) {
+        isRequired = required;
     }
 
-    /** Whether records may be dropped from a journal. */
-    public boolean isAttached(JournalAttachment some) {
-        return some != null && (some == journal || some == returning);
+    /** Whether the configuration demands a journal. */
+    public boolean isRequired() {
+        return isRequired;
     }
 
-    /** Persists nothing from now on. */
-    public void stop() {
-        returning = null;
-        detached = journal;
-        journal = null;
-        sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
+    /** The stored state has been loaded. */
+    public void recovered() {
+        hasRecovered = true;
+    }
+
+    /** Whether the node does not know its stored sessions yet. It then admits no client, and joins no cluster. */
+    public boolean awaitsRecovery() {
+        return isRequired && !hasRecovered;
     }
 
     /** Sets whether the node is in a cluster that replicates inboxes, with or without a journal. */
@@ -64,30 +63,26 @@ public final class NodeJournal {
         return isReplicated;
     }
 
-    /** The current journal, or else the one that was detached last; null if there has been none. */
-    public JournalAttachment latest() {
+    /** The journal if a read would start now, or null. */
+    public JournalAttachment readable() {
         JournalAttachment current = journal;
-        return current == null ? detached : current;
+        return current == null || current.backend().isSuspended() ? null : current;
     }
 
-    /** Whether a record may be left to a journal. Not while that returns: the records that stay may have been listed already. */
-    public boolean retains(JournalAttachment some) {
-        return some == journal || some == latest() && returning == null;
-    }
-
-    /** The journal, or null if nothing is persisted. */
+    /** The journal, which may be suspended; null if the node has never had one. */
     public JournalAttachment current() {
         return journal;
     }
 
-    /** Whether there is a journal. */
+    /** Whether acknowledgements wait for a journal, even for an absent one. */
     public boolean isOn() {
-        return journal != null;
+        JournalAttachment current = journal;
+        return current != null && !current.backend().isMemoryOnly();
     }
 
     /** The number by which the journal knows a client's session; {@link SessionNumbers#NOT_KEPT} if there is none. */
     public long sessionOf(String clientId, long epoch) {
-        return journal == null ? SessionNumbers.NOT_KEPT : sessions.sessionOf(clientId, epoch);
+        return isOn() ? sessions.sessionOf(clientId, epoch) : SessionNumbers.NOT_KEPT;
     }
 
     /** Sets whether the heap has no room for the index of more records. Publishers are then treated as with a full disk. */

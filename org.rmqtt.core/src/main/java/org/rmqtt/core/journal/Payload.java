@@ -8,8 +8,8 @@ public final class Payload {
     final MessageHeader header;
     private final long number;
 
+    private final PayloadStore store;
     // written under the store's lock for this header
-    PayloadStore store;
     int references;
 
     private volatile WeakReference<Message> decoded;

@@ -1,9 +1,7 @@
 package org.rmqtt.core.journal;
 
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
@@ -17,9 +15,6 @@ public final class PayloadStore {
     final Environment env;
     private final Journal journal;
     private final Map<MessageHeader, Payload> index = new ConcurrentHashMap<>();
-
-    /** Payloads of an earlier attachment, each with one extra reference until {@link #finishRecount}. */
-    private final Queue<Payload> recounted = new ConcurrentLinkedQueue<>();
 
     /** The losses of the journal when the index was last emptied. */
     private volatile long losses;
@@ -56,27 +51,12 @@ public final class PayloadStore {
         return new Payload(header, number, this);
     }
 
-    /** Adds a reference to a payload that was recovered, or that survives from an earlier attachment of this journal. */
+    /** Adds a reference to a payload that was recovered. */
     public void retain(Payload payload) {
         index.compute(payload.header, (key, known) -> {
-            if (payload.store != this) {
-                payload.store = this;
-                payload.references = 1;
-                recounted.add(payload);
-            }
             payload.references++;
             return known == null ? payload : known;
         });
-    }
-
-    /**
-     * All inboxes and replicas have retained their payloads of an earlier attachment. Until now none was dropped, because one of them may
-     * release a payload before another has retained it.
-     */
-    public void finishRecount() {
-        for (Payload next = recounted.poll(); next != null; next = recounted.poll()) {
-            release(next);
-        }
     }
 
     /** Removes a reference, and drops the record with the last one. */

@@ -1,14 +1,15 @@
 package org.rmqtt.core.recovery;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import java.io.IOException;
 import java.lang.ref.WeakReference;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Passage;
@@ -18,66 +19,197 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Puts a journal behind the running broker and takes it away. What an earlier process has kept comes back first. If the
- * journal was there before in this process, the memory knows better: the journal is emptied and written anew.
+ * Connects the running broker to the journal of a plug-in. The first journal is recovered. One that leaves is suspended, and resumed if it
+ * returns unchanged. Any other journal gets the state from memory, unless that would lose records. Thread-safe; its methods block.
  */
 public final class JournalBinding {
-    private static final Logger LOG = LoggerFactory.getLogger("org.rmqtt.core.keep.Keeper");
-
+    static final String LOGGER = "org.rmqtt.core.keep.Keeper";
+    private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
     private static final long WRITE_SECONDS = 60;
-    private static final int READ_RECORDS = 1000;
-
     /** A will or delayed message in flight may wait for a full disk, or for another node. */
     private static final long PASSAGE_MILLIS = 2000;
 
-    /** Tells this process from earlier ones. */
-    private final long process;
+    /** The last record of a suspended journal; it tells this process from earlier ones. */
+    private final byte[] marker;
 
     private final Environment env;
-
     private final List<PersistentPart> parts;
     private final Passage passage;
     private final StoreSize storeSize = new StoreSize();
+    private final CompletableFuture<Void> restartRequest = new CompletableFuture<>();
     private volatile boolean isRecovering;
+    /** Null until the first journal is used, or its absence affects a client. */
     private JournalAttachment current;
-
-    /** The journal that has gone last, or null if none has. The reference must not hold the class loader of a stopped plug-in. */
+    /** The journal that has left last, or null. The reference must not hold the class loader of a stopped plug-in. */
     private WeakReference<Journal> left;
 
-    /** A keeper of these parts, which are brought back in this order; the passage is closed while they end. */
+    /** The parts are recovered in this order. The passage is closed while the journal is being suspended. */
     public JournalBinding(Environment env, List<PersistentPart> parts, Passage passage) {
         this.env = env;
-        this.process = env.randomLong() | 1;
+        this.marker =
+                KeptProto.newBuilder().setLeftBy(env.randomLong() | 1).build().toByteArray();
         this.parts = parts;
         this.passage = passage;
     }
 
     /**
-     * A journal has come. Returns when everything is back.
+     * Opens a journal, and returns when the broker uses it.
      *
      * @throws IOException if the journal cannot be used
      */
     public synchronized void use(Journal offered) throws IOException {
         isRecovering = true;
         try {
-            JournalAttachment journal = new JournalAttachment(env, offered, left != null && left.get() == offered);
-            parts.forEach(part -> part.beginScan(journal));
-            long[] outdated = left != null ? scanUnlessOwn(journal) : scan(journal);
-            long recovered = outdated == null ? journal.records() : 0;
-            try {
-                if (outdated == null) {
-                    parts.forEach(part -> part.restore(journal));
-                } else {
-                    writeAnew(journal, outdated);
-                }
-            } finally {
-                parts.forEach(PersistentPart::settled);
+            JournalAttachment journal = new JournalAttachment(env, offered);
+            journal.onDamage(() -> requestRestart("is damaged"));
+            if (left == null) {
+                new JournalScan(env, parts, journal).recoverAll(storeSize);
+                long recovered = journal.records();
+                install(journal, new long[0]);
+                LOG.info("Recovered {} journal records", recovered);
+            } else {
+                reopen(offered, journal);
             }
-            current = journal;
-            LOG.info("Recovered {} journal records", recovered);
         } finally {
             isRecovering = false;
         }
+    }
+
+    /** The heap may have no room for a second copy of the state, so only the numbers of the records are collected at first. */
+    private final class Survey implements Journal.Visitor {
+        final LongStream.Builder numbers = LongStream.builder();
+        boolean isOwn;
+        boolean endsWithMarker;
+
+        @Override
+        public void visit(long number, byte[] bytes) {
+            numbers.add(number);
+            endsWithMarker = Arrays.equals(bytes, marker);
+            isOwn = isOwn || endsWithMarker || isOwn(JournalScan.parse(number, bytes));
+        }
+
+        private boolean isOwn(KeptProto record) {
+            return record != null && record.hasStorage() && parts.stream().anyMatch(part -> part.hasWritten(record));
+        }
+    }
+
+    private void reopen(Journal offered, JournalAttachment journal) throws IOException {
+        Survey survey = new Survey();
+        journal.recover(survey);
+        long[] numbers = survey.numbers.build().toArray();
+        if (current.backend().resume(offered, numbers, survey.endsWithMarker)) {
+            current.setMayEvict(true);
+            parts.forEach(PersistentPart::resume);
+            LOG.info("Resumed the journal with {} records", numbers.length);
+        } else {
+            checkReplacement(offered, survey.isOwn);
+            new JournalScan(env, parts, journal).read(survey.isOwn ? new long[0] : numbers);
+            install(journal, survey.isOwn ? numbers : new long[0]);
+            LOG.info("Wrote the state from memory to the journal, which had {} records", numbers.length);
+        }
+        CompletableFuture<Void> persisted = new CompletableFuture<>();
+        current.whenKept(() -> persisted.complete(null));
+        if (!current.isUnwritable() && !env.await(persisted, TimeUnit.SECONDS.toMillis(WRITE_SECONDS))) {
+            LOG.warn("Persisting session state timed out after {} s", WRITE_SECONDS);
+        }
+    }
+
+    /** Throws unless a journal that does not continue the suspended one may be written from memory. */
+    private void checkReplacement(Journal offered, boolean isOwn) throws JournalMismatchException {
+        boolean isDamaged = offered.losses() > current.backend().losses();
+        if (!(isDamaged && current.hasReplicas()) && parts.stream().allMatch(PersistentPart::isInMemory)) {
+            return;
+        }
+        if (isDamaged || isOwn) {
+            parts.forEach(part -> part.markIncomplete(offered));
+            requestRestart("is damaged or outdated");
+            throw new JournalMismatchException("it is damaged or outdated, and the node is restarting");
+        }
+        // a plug-in offers the same journal again if its server has lost everything; memory then has the only copy
+        if (left.get() != offered) {
+            throw new JournalMismatchException("it lacks messages that are only in the previous storage. Return to that"
+                    + " storage, or restart the node to continue without its content");
+        }
+    }
+
+    /** Makes a scanned journal the current one. A crash leaves its previous content, or the whole new one. */
+    private void install(JournalAttachment journal, long[] outdated) {
+        JournalAttachment previous = current;
+        Runnable restore = () -> {
+            Arrays.stream(outdated).forEach(journal::drop);
+            parts.forEach(PersistentPart::beforeRestore);
+            parts.forEach(part -> part.restore(journal));
+        };
+        try {
+            if (previous == null) {
+                restore.run();
+            } else {
+                journal.atOnce(restore);
+                previous.retire(journal);
+            }
+        } finally {
+            parts.forEach(PersistentPart::settled);
+        }
+        current = journal;
+    }
+
+    /** The same as {@link #leave(Journal, boolean)}, for a shutdown or an update. */
+    public void leave(Journal journal) {
+        leave(journal, false);
+    }
+
+    /**
+     * Suspends a journal that is about to stop. From now on nothing is acknowledged that needs it.
+     *
+     * @param isForGood whether the broker will continue without it, and so loads what fits into memory
+     */
+    public synchronized void leave(Journal journal, boolean isForGood) {
+        if (current == null || !current.backend().uses(journal)) {
+            return;
+        }
+        left = new WeakReference<>(journal);
+        current.setMayEvict(false);
+        env.await(passage.close(), PASSAGE_MILLIS);
+        try {
+            if (isForGood || !(journal instanceof ResumableJournal)) {
+                parts.forEach(PersistentPart::loadIntoMemory);
+            }
+            parts.forEach(part -> part.suspend(isForGood));
+            current.backend().suspend(marker::clone);
+        } finally {
+            passage.open();
+        }
+    }
+
+    /** Sets whether the broker acknowledges from memory while it has no journal; no effect while it has one. */
+    public synchronized void setMemoryOnly(boolean isMemoryOnly) {
+        if (current == null && !isMemoryOnly && parts.stream().anyMatch(PersistentPart::hasClients)) {
+            JournalAttachment absent = new JournalAttachment(env, null);
+            parts.forEach(part -> part.beginScan(absent));
+            install(absent, new long[0]);
+            parts.forEach(part -> part.suspend(false));
+        }
+        if (current != null
+                && current.backend().isSuspended()
+                && current.backend().isMemoryOnly() != isMemoryOnly) {
+            current.backend().setMemoryOnly(isMemoryOnly);
+            parts.forEach(part -> part.setMemoryOnly(isMemoryOnly));
+            if (isMemoryOnly) {
+                LOG.warn("The session storage is switched off; sessions and messages are held in memory only");
+            }
+        }
+    }
+
+    private void requestRestart(String problem) {
+        if (!restartRequest.isDone()) {
+            LOG.error("The session storage {}; restarting the node to recover", problem);
+            restartRequest.complete(null);
+        }
+    }
+
+    /** Completes, on any thread, when the node must shut down and run the start-up recovery. */
+    public CompletionStage<Void> restartRequest() {
+        return restartRequest;
     }
 
     /** Whether {@link #use} is running; any thread. */
@@ -88,132 +220,5 @@ public final class JournalBinding {
     /** The heap that the stores of this node need. */
     public StoreSize storeSize() {
         return storeSize;
-    }
-
-    /** Gives all records to the parts, and returns null. */
-    private long[] scan(JournalAttachment journal) throws IOException {
-        try (StoreSize.Scan size = storeSize.scan("journal");
-                RecordPipeline taking = new RecordPipeline(env, (number, record) -> {
-                    if (RecordWeights.add(record, size)) {
-                        take(journal, number, record);
-                    } else if (size.beginsToDiscard()) {
-                        parts.forEach(part -> part.beginScan(new JournalAttachment(env, journal)));
-                    }
-                })) {
-            journal.recover((number, bytes) -> {
-                KeptProto record = parse(number, bytes);
-                if (record != null) {
-                    taking.add(number, record, bytes.length);
-                }
-            });
-            taking.finish();
-        }
-        return null;
-    }
-
-    /**
-     * A journal that this process has used before repeats what is in memory, and the heap may have no room for a second copy. So
-     * nothing is collected until it is known whose the records are.
-     *
-     * @return their numbers if they are this process's; null if they have been given to the parts
-     */
-    private long[] scanUnlessOwn(JournalAttachment journal) throws IOException {
-        LongStream.Builder found = LongStream.builder();
-        boolean[] isOwn = new boolean[1];
-        journal.recover((number, bytes) -> {
-            found.add(number);
-            if (!isOwn[0]) {
-                KeptProto record = parse(number, bytes);
-                isOwn[0] = record != null && isOfThisProcess(record);
-            }
-        });
-        long[] numbers = found.build().toArray();
-        if (isOwn[0]) {
-            return numbers;
-        }
-        for (int from = 0; from < numbers.length; from += READ_RECORDS) {
-            CompletableFuture<Void> read = new CompletableFuture<>();
-            journal.read(
-                    Arrays.copyOfRange(numbers, from, Math.min(numbers.length, from + READ_RECORDS)),
-                    (number, bytes) -> {
-                        try {
-                            KeptProto record = parse(number, bytes);
-                            if (record != null) {
-                                take(journal, number, record);
-                            }
-                        } catch (RuntimeException e) {
-                            read.completeExceptionally(e);
-                        }
-                    },
-                    () -> read.complete(null));
-            env.join(read);
-        }
-        return null;
-    }
-
-    /** A full disk may have kept this process from saying that it has left. */
-    private boolean isOfThisProcess(KeptProto record) {
-        return record.getLeftBy() == process
-                || record.hasStorage() && parts.stream().anyMatch(part -> part.hasWritten(record));
-    }
-
-    private void take(JournalAttachment journal, long number, KeptProto record) {
-        for (PersistentPart part : parts) {
-            if (part.take(number, record)) {
-                return;
-            }
-        }
-        journal.drop(number);
-    }
-
-    /** A crash leaves what was there before, or all that there is now. */
-    private void writeAnew(JournalAttachment journal, long[] recovered) {
-        CompletableFuture<Void> kept = new CompletableFuture<>();
-        journal.atOnce(() -> {
-            LongStream.Builder staying = LongStream.builder();
-            journal.setRecovered(recovered);
-            parts.forEach(part -> part.stay(journal, staying));
-            journal.setRecovered(null);
-            journal.payloads().finishRecount();
-            long[] some = staying.build().sorted().toArray();
-            if (some.length == 0) {
-                journal.clear();
-            } else {
-                Arrays.stream(recovered)
-                        .filter(number -> Arrays.binarySearch(some, number) < 0)
-                        .forEach(journal::drop);
-            }
-            parts.forEach(part -> part.begin(journal));
-        });
-        journal.whenKept(() -> kept.complete(null));
-        if (!env.await(kept, TimeUnit.SECONDS.toMillis(WRITE_SECONDS))) {
-            LOG.warn("Persisting session state timed out after {} s", WRITE_SECONDS);
-        }
-    }
-
-    private static KeptProto parse(long number, byte[] bytes) {
-        try {
-            return KeptProto.parseFrom(bytes);
-        } catch (InvalidProtocolBufferException e) {
-            LOG.error("Skipped journal record {}, which cannot be parsed: {}", number, e.getMessage());
-            return null;
-        }
-    }
-
-    /** The journal is about to go: this process goes on without. */
-    public synchronized void leave(Journal journal) {
-        if (current != null && current.wraps(journal)) {
-            current = null;
-            left = new WeakReference<>(journal);
-            env.await(passage.close(), PASSAGE_MILLIS);
-            try {
-                for (int i = parts.size() - 1; i >= 0; i--) {
-                    parts.get(i).end();
-                }
-            } finally {
-                passage.open();
-            }
-            journal.append(KeptProto.newBuilder().setLeftBy(process).build()::toByteArray);
-        }
     }
 }

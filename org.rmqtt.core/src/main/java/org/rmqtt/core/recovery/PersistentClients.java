@@ -42,7 +42,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     private RecoveredClients earlier = new RecoveredClients();
     private Runnable moved = () -> {};
 
-    /** What was known of clients when a journal is back; empty but for a moment. */
+    /** What was known of clients when the journal is replaced; empty but for a moment. */
     private Map<String, Kept> known = Map.of();
 
     /** Null while there is none. */
@@ -133,37 +133,34 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     @Override
     public void restore(JournalAttachment newJournal) {
         RecoveredClients found = earlier;
-        node.refill((empty, self, isHere) -> {
-            found.fill(empty, self, isHere, env.currentTimeMillis());
-            journal = newJournal;
-        });
-        // in a cluster they are of no use
+        if (journal == null || !found.isEmpty()) {
+            node.refill((empty, self, isHere) -> {
+                found.fill(empty, self, isHere, env.currentTimeMillis());
+                use(newJournal);
+            });
+        }
         node.with(alone -> start(newJournal, alone));
         earlier = new RecoveredClients();
     }
 
-    @Override
-    public void begin(JournalAttachment newJournal) {
-        earlier = new RecoveredClients();
-        node.with(alone -> {
-            // records that stay name their sessions, and one that is being claimed began before
-            known = new HashMap<>(clients);
-            start(newJournal, alone);
-            known = Map.of();
-        });
+    /** Forgets the record numbers of the previous journal first: other threads drop wills by their numbers. */
+    private synchronized void use(JournalAttachment newJournal) {
+        forget();
+        aliveRecord = 0;
+        journal = newJournal;
     }
 
     private void start(JournalAttachment newJournal, BrokerState alone) {
         if (journal != newJournal) {
-            journal = newJournal;
-            forget();
-            synchronized (this) {
-                aliveRecord = 0;
-            }
+            // a session that is being claimed began before its current epoch
+            known = new HashMap<>(clients);
+            use(newJournal);
             if (alone != null) {
                 follow(alone);
             }
+            known = Map.of();
         }
+        // in a cluster none is used
         earlier.unused().forEach(newJournal::drop);
     }
 
@@ -172,11 +169,9 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         node.settle();
     }
 
-    /** The numbers stay valid: others may still ask for them. */
     @Override
-    public void end() {
+    public void suspend(boolean isForGood) {
         alive(env.currentTimeMillis());
-        node.with(alone -> journal = null);
     }
 
     /** Notes that the node is alive while anybody is connected; called now and then, on any thread. */
@@ -258,9 +253,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     @Override
     public void changed(ClientRecord client) {
         if (journal == null) {
-            if (client.expirySeconds() > 0) {
-                clients.computeIfAbsent(client.clientId(), id -> new Kept(0, true, client.epoch()));
-            }
+
             return;
         }
         Kept kept = clients.get(client.clientId());
@@ -281,10 +274,9 @@ public final class PersistentClients implements PersistentPart, StateObserver {
         if (isSession || client.will() != null) {
             Kept before = known.get(client.clientId());
             boolean goesOn = isSession && before != null && before.isSession;
-            long session = goesOn ? before.session : 0;
-            long record = journal.append(ClientRecords.of(session, client));
-            Kept kept = new Kept(session == 0 ? record : session, isSession, goesOn ? before.since : client.epoch());
-            kept.record = record;
+            long record = journal.append(ClientRecords.of(0, client));
+            Kept kept = new Kept(record, isSession, goesOn ? before.since : client.epoch());
+
             count(kept, client.isOnline());
             clients.put(client.clientId(), kept);
             if (isSession) {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.env.Environment;
@@ -51,16 +50,7 @@ public final class PersistentDelayed implements PersistentPart {
 
     @Override
     public void restore(JournalAttachment journal) {
-        keepIn(journal);
-    }
 
-    @Override
-    public void begin(JournalAttachment journal) {
-        earlier.clear();
-        keepIn(journal);
-    }
-
-    private void keepIn(Journal journal) {
         CompletableFuture<Void> done = new CompletableFuture<>();
         messages.keepIn(journal, () -> done.complete(null));
         env.join(done);
@@ -72,10 +62,5 @@ public final class PersistentDelayed implements PersistentPart {
         earlier.sort(Comparator.comparingLong(Earlier::dueMillis).thenComparingLong(Earlier::number));
         earlier.forEach(each -> messages.addAgain(each.message(), each.dueMillis(), each.number()));
         earlier.clear();
-    }
-
-    @Override
-    public void end() {
-        keepIn(null);
     }
 }

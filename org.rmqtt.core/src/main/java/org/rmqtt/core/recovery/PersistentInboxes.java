@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongConsumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.delivery.NodeDelivery;
@@ -71,6 +70,7 @@ public final class PersistentInboxes implements PersistentPart {
 
     @Override
     public void beginScan(JournalAttachment journal) {
+        replicas.identity().beginScan();
         scan = new InboxScan(node, journal, new MemoryQuota(allowance()));
     }
 
@@ -84,10 +84,15 @@ public final class PersistentInboxes implements PersistentPart {
         return replicas.identity().isOwn(record);
     }
 
+    /** A recovered session must not begin a new inbox in the previous journal. */
+    @Override
+    public void beforeRestore() {
+        node.use(node.current(), (clientId, epoch) -> SessionNumbers.NOT_KEPT);
+    }
+
     @Override
     public void restore(JournalAttachment journal) {
         replicas.identity().restore(journal);
-        node.comesBack(journal);
         Map<Long, Session> sessions = new HashMap<>();
         registry.all()
                 .forEach(session -> sessions.put(numbers.sessionOf(session.clientId(), session.epoch()), session));
@@ -113,7 +118,9 @@ public final class PersistentInboxes implements PersistentPart {
         node.use(journal, (clientId, epoch) -> SessionNumbers.NOT_KEPT);
         registry.all().forEach(session -> session.loop().execute(session.outbound()::forgetUnread));
         restores.forEach(Runnable::run);
-        attach(journal);
+        node.use(journal, numbers);
+        appendAll();
+        replicas.identity().attach(journal);
     }
 
     private void restore(Session session, InboxScan.Recovered found) {
@@ -124,25 +131,8 @@ public final class PersistentInboxes implements PersistentPart {
         }
     }
 
-    @Override
-    public void stay(JournalAttachment journal, LongConsumer records) {
-        node.comesBack(journal);
-        replicas.stay(journal, records);
-        Shelves.stay(env, registry.all(), journal, records);
-        // a session may have become a replica meanwhile
-        replicas.stay(journal, records);
-    }
-
-    @Override
-    public void begin(JournalAttachment journal) {
-        scan = null;
-        replicas.identity().guard(journal);
-        attach(journal);
-    }
-
     /** When this returns, the journal has been given everything. */
-    private void attach(JournalAttachment journal) {
-        node.use(journal, numbers);
+    private void appendAll() {
         persistAll();
         await(
                 Futures.forAll(
@@ -153,7 +143,6 @@ public final class PersistentInboxes implements PersistentPart {
                         })),
                 () -> true);
         replicas.attach();
-        replicas.identity().attach(journal);
     }
 
     /** The node has joined or left a cluster, or has a new journal. Does not block. */
@@ -163,26 +152,56 @@ public final class PersistentInboxes implements PersistentPart {
         }
     }
 
-    /** What the sessions hold at this moment is written before this returns. */
     @Override
-    public void end() {
-        replicas.identity().detach(node.isReplicated());
+    public void loadIntoMemory() {
         if (!Shelves.bringBack(env, registry.all())) {
             LOG.warn("The session storage is stopping, and some queued messages do not fit in memory: they"
-                    + " and newer messages"
-                    + " are delivered when the storage is available again");
+                    + " and newer messages are delivered when the storage is available again");
         }
+        replicas.leave(node.current(), node.isReplicated());
+    }
 
-        await(
-                Futures.forAll(
-                        loops,
-                        (loop, done) -> loop.execute(() -> journalOf(loop).whenAllKept(done))),
-                () -> node.current() == null || node.current().hasRoom());
-        JournalAttachment leaving = node.current();
-        node.stop();
-        loops.forEach(loop -> loop.execute(journalOf(loop)::abandon));
-        Shelves.awaitReaders(env, registry.all());
-        replicas.leave(leaving, node.isReplicated());
+    /** What the sessions hold at this moment is written before this returns, unless the storage has no room. */
+    @Override
+    public void suspend(boolean isForGood) {
+        replicas.identity().suspend(isForGood && node.isReplicated());
+        if (node.readable() != null) {
+            await(
+                    Futures.forAll(
+                            loops,
+                            (loop, done) -> loop.execute(() -> journalOf(loop).whenAllKept(done))),
+                    node.current()::hasRoom);
+        }
+    }
+
+    @Override
+    public void resume() {
+        appendAll();
+        replicas.identity().resume();
+    }
+
+    @Override
+    public void setMemoryOnly(boolean isMemoryOnly) {
+        if (isMemoryOnly) {
+            replicas.identity().continueInMemory();
+        }
+        persistAll();
+    }
+
+    /** Replicas do not count, because their primaries send them again. */
+    @Override
+    public boolean isInMemory() {
+        return Shelves.areEmpty(env, registry.all());
+    }
+
+    @Override
+    public boolean hasClients() {
+        return node.isReplicated() || registry.all().iterator().hasNext();
+    }
+
+    @Override
+    public void markIncomplete(Journal journal) {
+        replicas.identity().markIncomplete(journal);
     }
 
     private void await(CompletableFuture<Void> done, BooleanSupplier hasRoom) {

@@ -1,6 +1,6 @@
 package org.rmqtt.core.recovery;
 
-import java.util.function.LongConsumer;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.wire.KeptProto;
 
@@ -12,29 +12,42 @@ public interface PersistentPart {
     /** A record of an earlier process, the oldest first; false if it is of another kind. */
     boolean take(long number, KeptProto record);
 
+    /** All parts are about to be restored. */
+    default void beforeRestore() {}
+
     /**
-     * All records have been given: brings back what they say, as far as memory does not know better, and writes each change to
-     * the journal from now on. May block.
+     * All records have been given: brings back what they say, as far as memory does not know better. Writes the state in memory,
+     * and each change from now on, to this journal instead of any previous one. May block.
      */
     void restore(JournalAttachment journal);
-
-    /**
-     * The journal is back, and what was given is out of date: names the records that must stay all the same, since nothing else has what
-     * they say. May block.
-     */
-    default void stay(JournalAttachment journal, LongConsumer records) {}
-
-    /**
-     * The journal is empty but for these, and what was given is out of date: writes all that there is now, and each change from now on. May
-     * block.
-     */
-    void begin(JournalAttachment journal);
 
     /** Every part has come back: what was due while nobody was there may happen now. */
     default void settled() {}
 
-    /** Writes no more. The parts end in reverse order. */
-    void end();
+    /** The journal is about to stop, and may not return: reads what only it has, as far as that fits. May block. */
+    default void loadIntoMemory() {}
+
+    /** The journal is about to be suspended: it still accepts changes afterwards, but cannot be read. May block. */
+    default void suspend(boolean isForGood) {}
+
+    /** The suspended journal is back. May block. */
+    default void resume() {}
+
+    /** The suspended journal has begun or ceased to confirm changes without persisting them. */
+    default void setMemoryOnly(boolean isMemoryOnly) {}
+
+    /** Whether another journal could be written from memory without a loss. May block. */
+    default boolean isInMemory() {
+        return true;
+    }
+
+    /** Whether any client relies on this node already. */
+    default boolean hasClients() {
+        return false;
+    }
+
+    /** Tells the next process that a journal lacks changes that this one has confirmed. */
+    default void markIncomplete(Journal journal) {}
 
     /** Whether a record shows that this process has used the journal before. */
     default boolean hasWritten(KeptProto record) {

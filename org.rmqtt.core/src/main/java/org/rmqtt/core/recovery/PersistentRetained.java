@@ -1,8 +1,6 @@
 package org.rmqtt.core.recovery;
 
 import com.google.protobuf.InvalidProtocolBufferException;
-import java.util.Arrays;
-import java.util.function.LongConsumer;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.retain.RetainedJournal;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -11,14 +9,11 @@ import org.rmqtt.wire.codec.WireMessages;
 
 /** Persists retained messages in the node's journal, unless a plug-in brings a store or the settings want none. Any thread. */
 public final class PersistentRetained implements PersistentPart {
-    private static final long[] NO_RECORDS = {};
 
     private final RetainedJournal retained;
 
-    /** Null unless a journal is being scanned. Confined to the threads that bring the journal, as the next field. */
+    /** Null unless a journal is being scanned. Confined to the threads that bring the journal. */
     private RetainedJournal.Recovery recovery;
-
-    private long[] surviving = NO_RECORDS;
 
     /** Guarded by this, as the next field. */
     private boolean isWanted = true;
@@ -75,20 +70,17 @@ public final class PersistentRetained implements PersistentPart {
     }
 
     @Override
-    public void stay(JournalAttachment journal, LongConsumer records) {
-        recovery = null;
-        surviving = retained.surviving(journal::hasLost);
-        Arrays.stream(surviving).forEach(records);
+    public void suspend(boolean isForGood) {
+        retained.suspend();
     }
 
     @Override
-    public void begin(JournalAttachment journal) {
-        retained.resume(journal, surviving);
-        surviving = NO_RECORDS;
+    public void resume() {
+        retained.resume();
     }
 
     @Override
-    public void end() {
-        retained.detach();
+    public boolean isInMemory() {
+        return retained.isInMemory();
     }
 }

@@ -129,7 +129,7 @@ final class Follower {
             return;
         }
         RecordSet records = replicas.log().records();
-        records.attachAsPrimary();
+        records.attachAsSource();
         List<RecordRef> wanted = new ArrayList<>();
         for (RecordRef next = records.ceiling(nextNumber);
                 next != null && wanted.size() < portion.count();

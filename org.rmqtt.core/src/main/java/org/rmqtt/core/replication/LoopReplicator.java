@@ -78,7 +78,7 @@ public final class LoopReplicator {
 
     /** The node's journal, or null. */
     Journal journal() {
-        return node.current();
+        return node.readable();
     }
 
     Environment env() {

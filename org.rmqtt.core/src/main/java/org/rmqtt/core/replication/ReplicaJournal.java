@@ -3,7 +3,6 @@ package org.rmqtt.core.replication;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.env.Environment;
@@ -12,7 +11,6 @@ import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
 import org.rmqtt.core.inbox.StoredRecord;
-import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.core.journal.Portion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -61,12 +59,6 @@ public final class ReplicaJournal {
         return records;
     }
 
-    /** See {@link RecordSet#stay}. */
-    public void stay(JournalAttachment journal, LongConsumer survivors) {
-        identity.forgetRecords();
-        store.relocateAll(records -> records.stay(journal, survivors));
-    }
-
     /** The node uses a journal: writes the replicas that are in memory to it. */
     public void attach() {
         boolean[] hasLost = new boolean[1];
@@ -74,7 +66,11 @@ public final class ReplicaJournal {
             if (records.attach() != null) {
                 records.evictAll();
             }
-            hasLost[0] |= records.hasLostRecords();
+            if (records.hasLostRecords()) {
+                hasLost[0] = true;
+                // the next process must not take the rest for a complete replica
+                records.disown();
+            }
         });
         if (hasLost[0]) {
             LOG.warn(

@@ -335,10 +335,7 @@ public final class ReplicaSet implements InboxLog.Followers {
 
     /** The node has another journal. */
     public void journalChanged() {
-        int lost = log.dropLost();
-        if (lost > 0) {
-            replicator.backfills().link.lost(clientId, lost);
-        }
+
         followers.forEach(Follower::readAgain);
         replicator.flushSoon(this);
     }

@@ -357,7 +357,7 @@ public final class ReplicaStore {
     }
 
     Journal journal() {
-        return node.current();
+        return node.readable();
     }
 
     // ---- what the shared state says

@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.JournalAttachment;
 import org.rmqtt.wire.KeptProto;
@@ -44,14 +45,11 @@ public final class StorageIdentity {
     /** The losses of the journal that the number takes into account. */
     private long losses;
 
-    /** The losses after which the sessions of this node have gone to intact replicas. */
-    private long repairedLosses;
-
     /** Whether there are other nodes, which may have what this one loses. */
     private boolean hasPeers;
 
     private boolean isAnnounced;
-    private boolean isProcessEnding;
+    private boolean isSuspended;
     private boolean hasWitnessedMore;
     private volatile boolean isSuspect;
 
@@ -74,7 +72,7 @@ public final class StorageIdentity {
     /** The number of the storage, or without a journal of the process. A journal that comes later does not change it. */
     public synchronized long announce() {
         isAnnounced = true;
-        if (isDamaged()) {
+        if (!checkDamage() && isDamaged()) {
             losses = journal.losses();
             suspect("it is damaged");
             write(false);
@@ -83,26 +81,22 @@ public final class StorageIdentity {
     }
 
     /** Whether the journal has found damage since the number was announced. */
-    public synchronized boolean isDamaged() {
+    private boolean isDamaged() {
         return journal != null && journal.losses() > losses;
     }
 
-    /** Sets whether there are other nodes. If so, reads from a journal that has found damage wait until it is {@link #repaired}. */
+    /** Sets whether there are other nodes. If so, damage restarts this node, and they repair it. Called with each heartbeat. */
     public synchronized void setHasPeers(boolean has) {
         hasPeers = has;
-        gateReads();
+        checkDamage();
     }
 
-    /** This node has joined with the announced number, and has given up the sessions that it had before. */
-    public synchronized void repaired() {
-        repairedLosses = losses;
-        gateReads();
-    }
-
-    private void gateReads() {
-        if (journal != null) {
-            journal.tolerate(hasPeers ? repairedLosses : Long.MAX_VALUE).forEach(read -> env.schedule(read, 0));
+    private boolean checkDamage() {
+        if (journal == null) {
+            return false;
         }
+        journal.tolerate(hasPeers ? losses : Long.MAX_VALUE);
+        return journal.checkDamage();
     }
 
     /** Whether the storage was found to be damaged or outdated. */
@@ -148,9 +142,10 @@ public final class StorageIdentity {
         }
     }
 
-    /** The journal is rewritten from memory, without the records that were taken. */
-    synchronized void forgetRecords() {
+    /** Another journal is about to be scanned. */
+    public synchronized void beginScan() {
         records.clear();
+        recovered = null;
     }
 
     /** A journal is about to be used. If it is damaged, not even its first reads may finish. */
@@ -158,37 +153,41 @@ public final class StorageIdentity {
         newJournal.tolerate(hasPeers ? knownLosses(newJournal) : Long.MAX_VALUE);
     }
 
-    /** A journal that returns may have found damage when it was opened. */
-    private long knownLosses(JournalAttachment newJournal) {
-        long stored = newJournal.losses() - newJournal.incompleteReplicas();
-        return isAnnounced ? Math.min(losses, stored) : stored;
+    private static long knownLosses(JournalAttachment newJournal) {
+        return newJournal.losses() - newJournal.incompleteReplicas();
     }
 
     /** The journal has all inboxes of this node, and carries the identity from now on. */
     public synchronized void attach(JournalAttachment newJournal) {
         journal = newJournal;
         losses = knownLosses(newJournal);
-        repairedLosses = losses;
-        gateReads();
+        resume();
+    }
+
+    /** The journal has been given all changes that were made while it was suspended. */
+    public synchronized void resume() {
+        isSuspended = false;
         write(false);
+        checkDamage();
     }
 
-    /** The process will not outlive its journal, even if it has not left its cluster in time. */
-    public synchronized void processEnds() {
-        isProcessEnding = true;
-    }
-
-    /** The journal is about to go; {@code isReplica} if the node goes on confirming changes. */
-    public synchronized void detach(boolean isReplica) {
-        if (isReplica && !isProcessEnding) {
-            write(true);
-            // a full disk does not take that record; witnesses then know a version that the disk lacks
-            written = new Version(written.store(), written.version() + 1);
-            synced = written;
+    /** The journal is about to be suspended; {@code isIncomplete} if the node will confirm changes without it. */
+    public synchronized void suspend(boolean isIncomplete) {
+        if (isIncomplete || isDamaged()) {
+            write(isIncomplete);
         }
-        losses = storedLosses();
-        journal = null;
-        records.clear();
+        isSuspended = true;
+    }
+
+    /** The node confirms changes without its journal. That may not say so, but witnesses will know a version that it lacks. */
+    public synchronized void continueInMemory() {
+        written = new Version(written.store(), written.version() + 1);
+        synced = written;
+    }
+
+    /** Tells the next process that a journal, which this one does not use, lacks confirmed changes. */
+    public synchronized void markIncomplete(Journal other) {
+        other.append(record(true));
     }
 
     /** The known losses as the journal counts them. It is below the journal's count until an incomplete replica is announced. */
@@ -196,10 +195,7 @@ public final class StorageIdentity {
         return journal == null ? losses : losses - journal.incompleteReplicas();
     }
 
-    private void write(boolean isIncomplete) {
-        if (journal == null) {
-            return;
-        }
+    private JournalRecord record(boolean isIncomplete) {
         KeptStorageProto.Builder proto = KeptStorageProto.newBuilder()
                 .setStore(written.store())
                 .setVersion(written.version())
@@ -209,8 +205,14 @@ public final class StorageIdentity {
                 .setNode(node)
                 .setStore(its.store())
                 .setVersion(its.version())));
-        long record = journal.replaceQuietly(
-                records, KeptProto.newBuilder().setStorage(proto).build()::toByteArray);
+        return KeptProto.newBuilder().setStorage(proto).build()::toByteArray;
+    }
+
+    private void write(boolean isIncomplete) {
+        if (journal == null || isSuspended) {
+            return;
+        }
+        long record = journal.replaceQuietly(records, record(isIncomplete));
         records.clear();
         records.add(record);
         hasWitnessedMore = false;

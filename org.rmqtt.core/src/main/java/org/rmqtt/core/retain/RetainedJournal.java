@@ -1,12 +1,10 @@
 package org.rmqtt.core.retain;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.LongPredicate;
 import java.util.function.Predicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
@@ -17,7 +15,7 @@ import org.rmqtt.wire.RetainedWatermarksProto;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reconciles the index of retained messages with a journal that is attached, detached or no longer wanted. Thread-safe. */
+/** Reconciles the index of retained messages with a journal that is attached, suspended or no longer wanted. Thread-safe. */
 public final class RetainedJournal {
     private static final Logger LOG = LoggerFactory.getLogger(RetainedJournal.class);
 
@@ -95,10 +93,12 @@ public final class RetainedJournal {
         return new Recovery();
     }
 
-    /** Attaches a journal that another process has written. A message or deletion in memory is newer than a recovered one. */
+    /** Attaches a journal instead of any previous one. A message or deletion in memory is newer than a recovered one. */
     public void restore(Journal journal, Recovery recovery) {
         long now = env.currentTimeMillis();
         synchronized (retained) {
+            payloads.detach();
+            tombstones.unwriteAll();
             // before the journal is attached: their record numbers are those of another one
             loseEvicted(slot -> {
                 RetainedSlot found = recovery.slots.get(slot.topic());
@@ -145,46 +145,23 @@ public final class RetainedJournal {
         }
     }
 
-    /**
-     * The journal that was detached has returned, and is about to be rewritten.
-     *
-     * @param isLost whether the journal no longer has a record
-     * @return the records that must stay, because only the journal has their messages
-     */
-    public long[] surviving(LongPredicate isLost) {
+    /** The suspended journal can be read again. */
+    public void resume() {
         synchronized (retained) {
-            loseEvicted(slot -> !isLost.test(slot.record));
-            return evictedRecords();
-        }
-    }
-
-    private long[] evictedRecords() {
-        return trie.list(RetainedSlot::isEvicted).stream()
-                .mapToLong(slot -> slot.record)
-                .sorted()
-                .toArray();
-    }
-
-    /** Attaches the journal, which has only the {@link #surviving} records, and writes all other messages to it. */
-    public void resume(Journal journal, long[] surviving) {
-        synchronized (retained) {
-            long[] needed = evictedRecords();
-            payloads.attach(journal, surviving.length == 0 ? 0 : surviving[surviving.length - 1]);
-            // replaced or removed since they were listed
-            Arrays.stream(surviving)
-                    .filter(record -> Arrays.binarySearch(needed, record) < 0)
-                    .forEach(journal::drop);
-            trie.forEach(payloads::write);
-            tombstones.writeAll();
+            payloads.setSuspended(false);
             payloads.trim();
         }
     }
 
-    /** Writes and reads no more. Evicted messages stay in the index, and their readers wait for the journal's return. */
-    public void detach() {
+    /** Whether no message is only in the journal. */
+    public boolean isInMemory() {
+        return payloads.evicted() == 0;
+    }
+
+    /** Reads and evicts no more. Evicted messages stay in the index, and their readers wait for the journal's return. */
+    public void suspend() {
         synchronized (retained) {
-            payloads.detach();
-            tombstones.unwriteAll();
+            payloads.setSuspended(true);
         }
         reader.abort();
         if (payloads.evicted() > 0) {

@@ -40,6 +40,7 @@ final class RetainedPayloads {
     private volatile boolean isPersistent = true;
     private final AtomicLong resident = new AtomicLong();
     private final AtomicInteger evicted = new AtomicInteger();
+    private volatile boolean isSuspended;
     private volatile boolean isSyncing;
     private long lastRecord;
     private long durableRecord;
@@ -50,10 +51,10 @@ final class RetainedPayloads {
         this.budget = budget;
     }
 
-    /** The attached journal; any thread. */
+    /** The journal, if it can be read; any thread. */
     @Nullable
     Journal journal() {
-        return journal;
+        return isSuspended ? null : journal;
     }
 
     /** The journal to which new messages are written. */
@@ -91,7 +92,7 @@ final class RetainedPayloads {
     boolean isBacklogged() {
         Journal current = target();
         return current != null
-                && isSyncing
+                && (isSuspended ? !current.hasRoom() : isSyncing)
                 && hasTooManyUnwritten()
                 && current.trouble().isEmpty();
     }
@@ -263,7 +264,7 @@ final class RetainedPayloads {
     /** Evicts what exceeds the cache limit, now or as soon as it is durable. */
     void trim() {
         Journal current = target();
-        if (current == null || isSyncing || resident.get() <= cacheLimit()) {
+        if (current == null || isSuspended || isSyncing || resident.get() <= cacheLimit()) {
             return;
         }
         evictDownTo(cacheLimit());
@@ -286,7 +287,7 @@ final class RetainedPayloads {
 
     /** A message that is not durable yet goes to the end of the queue. While a sync is in flight, one such message ends the search. */
     private void evictDownTo(long bytes) {
-        for (int left = cache.size(); left > 0 && resident.get() > bytes; left--) {
+        for (int left = cache.size(); left > 0 && !isSuspended && resident.get() > bytes; left--) {
             RetainedSlot slot = cache.remove();
             if (slot.record > durableRecord) {
                 cache.add(slot);
@@ -311,11 +312,16 @@ final class RetainedPayloads {
     /** Uses a journal whose records up to a number are durable. */
     void attach(Journal attached, long durable) {
         journal = attached;
+        isSuspended = false;
         lastRecord = durable;
         durableRecord = durable;
     }
 
-    /** Evicted slots keep their record numbers for the journal's return; all others will be written again. */
+    void setSuspended(boolean suspended) {
+        isSuspended = suspended;
+    }
+
+    /** The journal is being replaced: the messages in memory will be written again. */
     void detach() {
         journal = null;
         isSyncing = false;

@@ -402,15 +402,6 @@ final class ClientQueue implements Iterable<Queued> {
         }
     }
 
-    /** Calls back when nothing is being read. */
-    void whenRead(Runnable done) {
-        if (far == null || far.reading == null) {
-            done.run();
-        } else {
-            far.whenRead = done;
-        }
-    }
-
     /** There is another journal, which does not have what only the one before had. Other replicas may have it, so they decide. */
     void forgetUnread() {
         if (hasUnread() && !outbound.session().isReplicated()) {
@@ -470,7 +461,7 @@ final class ClientQueue implements Iterable<Queued> {
         }
         left.late.clear();
         Journal journal = journal().node().current();
-        if ((isAsked || left.shelf.hasShares()) && journal != null) {
+        if ((isAsked || left.shelf.hasShares()) && isJournalThere()) {
             readAll(left, journal, unread, done);
             return;
         }

@@ -178,7 +178,7 @@ public final class Session implements LocalClient {
         }
         long number = journal.node().sessionOf(clientId, epoch);
         if (replicas != null) {
-            inbox.log().records().attachAsPrimary();
+            inbox.log().records().attachAsSource();
             replicas.journalChanged();
         } else if (number != SessionNumbers.NOT_KEPT && inbox.isPersistent()) {
             inbox.log().records().assign(Owner.ofSession(number));

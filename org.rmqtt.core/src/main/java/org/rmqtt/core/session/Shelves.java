@@ -5,9 +5,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 import org.rmqtt.core.env.Environment;
-import org.rmqtt.core.journal.JournalAttachment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,20 +29,9 @@ public final class Shelves {
         return isAll[0];
     }
 
-    /** Returns when nobody reads from the journal any more, which has gone. */
-    public static void awaitReaders(Environment env, Iterable<Session> sessions) {
-        forEach(env, sessions, (session, done) -> session.outbound().queue().whenRead(done));
-    }
-
-    /** Names the records of a journal that must stay there, since nothing else has the messages. */
-    public static void stay(
-            Environment env, Iterable<Session> sessions, JournalAttachment journal, LongConsumer records) {
-        forEach(env, sessions, (session, done) -> {
-            if (session.inbox().log().isOpen()) {
-                session.inbox().log().records().stay(journal, records);
-            }
-            done.run();
-        });
+    /** Whether no session has a message that is only in the journal. */
+    public static boolean areEmpty(Environment env, Iterable<Session> sessions) {
+        return env.join(SessionViews.unread(sessions).toCompletableFuture()).isEmpty();
     }
 
     private static void forEach(Environment env, Iterable<Session> sessions, BiConsumer<Session, Runnable> action) {

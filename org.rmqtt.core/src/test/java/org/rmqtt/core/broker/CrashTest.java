@@ -96,7 +96,8 @@ class CrashTest {
         life.journal.setRoom(false);
         publisher.publish("t", "waits", QoS.AT_LEAST_ONCE);
 
-        life.broker.journal().leave(life.journal);
+        life.broker.journal().leave(life.journal, true);
+        life.broker.journal().setMemoryOnly(true);
 
         until("it is acknowledged, as without a storage", publisher::isQuiet);
         life.end();

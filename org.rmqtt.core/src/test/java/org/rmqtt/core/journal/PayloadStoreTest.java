@@ -26,27 +26,4 @@ class PayloadStoreTest {
         journal.write();
         assertThat(journal.kept()).containsOnlyKeys(repaired.number());
     }
-
-    @Test
-    void aPayloadIsNotDroppedWhileItsReferencesAreRecounted() {
-        MemoryJournal disk = new MemoryJournal();
-        PayloadStore before = new PayloadStore(new SeededEnvironment(1), disk);
-        Payload shared = before.acquire(new MessageHeader(1, 1, 1, false, 0), () -> () -> new byte[0]);
-        Payload unused = before.acquire(new MessageHeader(2, 1, 1, false, 0), () -> () -> new byte[0]);
-        disk.write();
-
-        PayloadStore after = new PayloadStore(new SeededEnvironment(1), disk);
-        after.retain(shared);
-        after.retain(unused);
-        after.release(shared);
-        after.release(unused);
-        after.retain(shared);
-        after.finishRecount();
-        disk.write();
-        assertThat(disk.kept()).containsOnlyKeys(shared.number());
-
-        after.release(shared);
-        disk.write();
-        assertThat(disk.kept()).isEmpty();
-    }
 }

@@ -9,15 +9,15 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Predicate;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.wire.KeptProto;
 
 /**
  * A journal whose disk is a map. By hand, a test says when it writes; otherwise it writes on the given thread whenever
  * somebody waits. {@link #crash} gives the journal that the next process finds.
  */
-public final class MemoryJournal implements Journal {
+public final class MemoryJournal implements ResumableJournal {
     private final Executor thread;
     private final TreeMap<Long, byte[]> disk = new TreeMap<>();
     private final Map<Long, JournalRecord> appended = new LinkedHashMap<>();
@@ -27,6 +27,7 @@ public final class MemoryJournal implements Journal {
     private boolean room = true;
     private boolean hasBacklog;
     private long last;
+    private long persisted;
     private int held;
     private long losses;
 
@@ -158,6 +159,7 @@ public final class MemoryJournal implements Journal {
             disk.clear();
             cleared = false;
         }
+        persisted = last;
         appended.forEach((number, record) -> disk.put(number, record.bytes()));
         appended.clear();
         dropped.forEach(disk::remove);
@@ -190,6 +192,7 @@ public final class MemoryJournal implements Journal {
         MemoryJournal next = new MemoryJournal(thread);
         next.disk.putAll(disk);
         next.last = last;
+        next.persisted = persisted;
         return next;
     }
 
@@ -229,5 +232,30 @@ public final class MemoryJournal implements Journal {
     /** What is on the disk, by number. */
     public synchronized Map<Long, byte[]> kept() {
         return new TreeMap<>(disk);
+    }
+
+    @Override
+    public Handover suspend() {
+        write();
+        return unwritten();
+    }
+
+    private synchronized Handover unwritten() {
+        Handover rest = new Handover(
+                new Position("memory", persisted), new TreeMap<>(appended), List.copyOf(dropped), List.copyOf(waiting));
+        appended.clear();
+        dropped.clear();
+        waiting.clear();
+        return rest;
+    }
+
+    @Override
+    public Position recoveredPosition() {
+        return new Position("memory", persisted);
+    }
+
+    @Override
+    public synchronized void continueAfter(long number) {
+        last = number;
     }
 }

@@ -302,7 +302,7 @@ class PersistentClientsTest {
     }
 
     @Test
-    void aJournalThatComesBackIsWrittenAnew() throws IOException {
+    void aJournalThatComesBackGetsTheChangesOfItsAbsence() throws IOException {
         MemoryJournal journal = new MemoryJournal(Runnable::run);
         Node node = restart(journal);
         node.claim("a", false, FOREVER, null);

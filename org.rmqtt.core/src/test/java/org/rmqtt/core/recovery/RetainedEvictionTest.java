@@ -170,19 +170,21 @@ class RetainedEvictionTest {
     }
 
     @Test
-    void anotherStorageRaisesAnAlarmForWhatOnlyTheOldOneHad() throws IOException {
+    void anEmptiedStorageRaisesAnAlarmForWhatOnlyItHad() throws IOException {
         Node node = new Node(journal);
         node.fill();
         int resident = TOPICS - node.retained.evicted();
         node.binding.leave(journal);
-        MemoryJournal other = new MemoryJournal(Runnable::run);
-
-        node.binding.use(other);
-        other.write();
+        assertThatThrownBy(() -> node.binding.use(new MemoryJournal(Runnable::run)))
+                .hasMessageContaining("only in the previous storage");
+        journal.clear();
+        journal.write();
+        node.binding.use(journal);
+        journal.write();
 
         assertThat(node.alarms()).containsExactly("lost");
         assertThat(node.all()).hasSize(resident);
-        assertThat(other.kept()).hasSize(resident);
+        assertThat(journal.kept()).hasSize(resident);
     }
 
     @Test

@@ -5,6 +5,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.concurrent.atomic.AtomicReference;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.InvalidSyntaxException;
 import org.rmqtt.launcher.startup.BundleStore;
@@ -64,8 +65,17 @@ public final class Main {
         Preloader.begin("rmqtt-ahead", Preloader::setUpLibrary);
         StartLog.begin();
         Path bundles = BundleStore.prepare(directories.dataDir());
-        try (Server server = new Server(options, directories)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(server::stopAndHalt, "rmqtt-shutdown"));
+        AtomicReference<Server> running = new AtomicReference<>(new Server(options, directories));
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> running.get().stopAndHalt(), "rmqtt-shutdown"));
+        serve(running.get(), bundles);
+        while (running.get().wantsRestart()) {
+            running.set(new Server(options, directories));
+            serve(running.get(), bundles);
+        }
+    }
+
+    private static void serve(Server server, Path bundles) throws IOException, BundleException, InvalidSyntaxException {
+        try (server) {
             server.start(bundles);
             LoggerFactory.getLogger(Main.class).debug("OSGi framework started");
             server.await();

@@ -47,6 +47,9 @@ final class Server implements AutoCloseable {
     /** The name of the property of the service that installs what is not there yet: plug-ins, the console. */
     private static final String INSTALLS = "rmqtt.installs";
 
+    /** The system property that the core sets before it stops the framework, to run the start-up recovery again. */
+    private static final String RESTART = "rmqtt.restart";
+
     private final Framework framework;
     private final Path cache;
     private final AtomicBoolean stopping = new AtomicBoolean();
@@ -54,8 +57,10 @@ final class Server implements AutoCloseable {
     private final CountDownLatch started = new CountDownLatch(1);
     private final ClassArchive archive = new ClassArchive();
     private volatile Installation installation;
+    private volatile boolean isExiting;
 
     Server(CommandLineOptions options, NodeDirectories directories) throws IOException {
+        System.clearProperty(RESTART);
         cache = directories.frameworkCache();
         // by name, and not as a service of the class path: looking there takes a hundredth of the start
         framework = new FrameworkFactory().newFramework(FrameworkProperties.of(options, directories));
@@ -118,7 +123,11 @@ final class Server implements AutoCloseable {
                 framework.adapt(FrameworkStartLevel.class).setStartLevel(Installation.AFTERWARDS_LEVEL);
                 installation.learn();
             }
-            FrameworkEvent event = framework.waitForStop(0);
+            FrameworkEvent event;
+            do {
+                // close() limits the shutdown that precedes a restart
+                event = framework.waitForStop(STOP_MILLIS);
+            } while (event.getType() == FrameworkEvent.WAIT_TIMEDOUT && !wantsRestart());
             LOG.debug("OSGi framework stopped: {}", event.getType());
         } catch (IOException e) {
             LOG.warn("Failed to write the startup cache; the next start will be slower", e);
@@ -127,8 +136,14 @@ final class Server implements AutoCloseable {
         }
     }
 
+    /** Whether the framework has stopped in order to be started again in this process. */
+    boolean wantsRestart() {
+        return Boolean.getBoolean(RESTART) && !isExiting && ExitCode.get() == 0;
+    }
+
     /** The shutdown hook: all components are deactivated, then the process ends with 0 although a signal caused it. */
     void stopAndHalt() {
+        isExiting = true;
         close();
         Runtime.getRuntime().halt(ExitCode.get());
     }
@@ -147,11 +162,14 @@ final class Server implements AutoCloseable {
             if (framework.waitForStop(STOP_MILLIS).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
                 LOG.error("Shutdown timeout: the broker did not stop within {} ms", STOP_MILLIS);
                 ExitCode.set(1);
+                if (Boolean.getBoolean(RESTART)) {
+                    Runtime.getRuntime().halt(ExitCode.get());
+                }
                 return;
             }
             // or the next start would do it, which somebody waits for
             FolderTrees.delete(cache);
-            if (archive.isDue()) {
+            if (archive.isDue() && !wantsRestart()) {
                 archive.write();
             }
         } catch (IOException e) {

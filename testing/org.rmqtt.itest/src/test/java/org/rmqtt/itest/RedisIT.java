@@ -130,7 +130,6 @@ class RedisIT extends RestartIT {
     }
 
     @Test
-    @Tag("soak")
     void writesAllAnewWhenRedisHasLostIt() throws Exception {
         try (BrokerProcess broker = broker().start()) {
             subscribeAndLeave(broker.port(), "absent", "lost");
@@ -140,7 +139,7 @@ class RedisIT extends RestartIT {
                 publisher.retain("kept", "1");
                 int from = broker.mark();
                 redis.call("-a", "unspeakable", "--no-auth-warning", "FLUSHALL");
-                broker.awaitLine(from, line -> line.contains("Rewrote the journal to Redis"));
+                broker.awaitLine(from, line -> line.contains("Wrote the state from memory to the journal"));
                 publisher.publish("lost", "3", 1);
             }
         }

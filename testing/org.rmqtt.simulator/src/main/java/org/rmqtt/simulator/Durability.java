@@ -64,17 +64,18 @@ final class Durability {
         }
     }
 
-    /** A node without its storage plug-in confirms from memory, so it counts for the messages that were in flight meanwhile. */
+    /** Only a sync counts. An operator who unloads the storage plug-in waives that disk for the messages in flight meanwhile. */
     private void check(Publication sent) {
         Published message = sent.message();
         cluster.nodes().forEach(node -> node.disk().settle());
         Set<Long> nodes = synced.getOrDefault(message.text(), Set.of());
-        long disks = cluster.nodes().stream()
-                .filter(node -> nodes.contains(node.id()) || node.hasRunWithoutStorageSince(sent.sentMillis()))
+        int disks = nodes.size();
+        long waived = cluster.nodes().stream()
+                .filter(node -> !nodes.contains(node.id()) && node.hasRunWithoutStorageSince(sent.sentMillis()))
                 .count();
         boolean mayHaveExpired = History.mayExpire(message)
                 && sent.acknowledgedMillis() >= sent.sentMillis() + 1000 * message.expirySeconds();
-        if (disks < cluster.settings().policy().minReplicas() && !mayHaveExpired) {
+        if (disks < cluster.settings().policy().minReplicas() - waived && !mayHaveExpired) {
             if (retained.mustBeDurable(sent)) {
                 throw new AssertionError(
                         "retained not durable: '" + message.text() + "' was acknowledged on " + disks + " disks");

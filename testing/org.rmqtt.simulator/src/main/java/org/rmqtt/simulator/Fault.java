@@ -58,7 +58,8 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
             case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, true));
             case DETACH -> once(() -> node.stopPlugin(durationMillis, false));
-            case STORAGE_RESTART ->
+            case STORAGE_RESTART -> once(() -> node.updateStorage(durationMillis));
+            case STORAGE_UNLOAD ->
                 once(() -> {
                     if (budget.takeDisk(node, true)) {
                         node.restartStorage(durationMillis);

@@ -82,7 +82,7 @@ final class FaultBudget {
                 .anyMatch(
                         Set.of(FaultKind.CRASH, FaultKind.POWER, FaultKind.FULL_DISK, FaultKind.FAILING_FSYNC)
                                 ::contains)) {
-            kinds.add(FaultKind.STORAGE_RESTART);
+            kinds.add(FaultKind.STORAGE_UNLOAD);
         }
         return kinds;
     }
@@ -110,16 +110,9 @@ final class FaultBudget {
                         && node.process() == process
                         && node.isReady()
                         && node.disk().isHealthy()
-                        && isTrusted(node);
+                        && node.hasJournal()
+                        && node.broker().nodeDelivery().journal().hasRoom();
         return true;
-    }
-
-    /** A disk that has failed while its journal was closed returns without some records. The node then rejoins with a new storage id. */
-    private boolean isTrusted(SimNode node) {
-        return cluster.settings().nodes() == 1
-                || (!node.broker().cluster().replicas().identity().isDamaged()
-                        && cluster.log().state().with(state -> state.nodes().stream()
-                                .anyMatch(up -> up.id() == node.id())));
     }
 
     boolean isDiskRepaired() {

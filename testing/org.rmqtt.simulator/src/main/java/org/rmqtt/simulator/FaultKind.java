@@ -24,8 +24,10 @@ public enum FaultKind {
     UPDATE(true),
     /** The cluster plug-in is stopped with {@code on_stop = "drain"}, and started again. */
     PLUGIN_STOP(true),
-    /** The storage plug-in is restarted. */
+    /** The storage bundle is updated in place. */
     STORAGE_RESTART(true),
+    /** The storage plug-in is unloaded, which means memory only, and loaded again. */
+    STORAGE_UNLOAD(true),
     /** Writes to a disk fail. */
     FULL_DISK(true),
     /** Some or all fsyncs of a disk fail. */

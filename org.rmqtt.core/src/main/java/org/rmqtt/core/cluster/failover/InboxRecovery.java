@@ -171,7 +171,7 @@ final class InboxRecovery {
         snapshot.next((records, isLast) -> {
             records.forEach(record -> loader.add(record, snapshot.isInJournal(record.number())));
             if (isLast) {
-                loader.finish(snapshot::get, mover.journal().current(), () -> session.loop()
+                loader.finish(snapshot::get, mover.journal().readable(), () -> session.loop()
                         .execute(() -> takeOwn(snapshot, loader)));
             } else {
                 session.loop().execute(() -> {
@@ -236,7 +236,7 @@ final class InboxRecovery {
         if (part.getLast()) {
             Runnable take = () -> session.loop().execute(() -> take(giver, part.getQuestion()));
             // a previous session of this node may have the backlog
-            answer.loader().finish(answer.records()::get, mover.journal().current(), () -> mover.store()
+            answer.loader().finish(answer.records()::get, mover.journal().readable(), () -> mover.store()
                     .afterSurrender(inbox(), take));
         }
     }

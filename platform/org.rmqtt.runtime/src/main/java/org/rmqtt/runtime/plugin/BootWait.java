@@ -1,6 +1,7 @@
 package org.rmqtt.runtime.plugin;
 
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -54,7 +55,12 @@ final class BootWait {
                             "Plug-in {} {}; listeners stay closed until it is ready: {}",
                             name,
                             trouble,
-                            plugin.trouble());
+                            Arrays.stream(tracker.getServices(new Readiness[0]))
+                                    .filter(each -> each.plugin().equals(name))
+                                    .map(Readiness::trouble)
+                                    .filter(reason -> !reason.isEmpty())
+                                    .findFirst()
+                                    .orElse("it is still starting, or has failed to start"));
                     trouble = await(plugin, Long.MAX_VALUE);
                 }
                 boolean gone = plugin != null

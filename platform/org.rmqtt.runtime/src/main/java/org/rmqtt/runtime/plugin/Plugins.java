@@ -342,8 +342,15 @@ final class Plugins implements PluginRegistry {
     }
 
     private void start(String name, Bundle bundle) throws BundleException {
-        start(bundle);
-        if (names(bundle).size() > 1 || isAwaited(name)) {
+        try {
+            start(bundle);
+        } finally {
+            // the core must know that a plug-in is wanted even if it has failed
+            if (isAwaited(name)) {
+                switches.turnOn(name);
+            }
+        }
+        if (names(bundle).size() > 1) {
             switches.turnOn(name);
         }
     }

@@ -21,7 +21,8 @@ import org.slf4j.event.Level;
 /** Real brokers on one thread, with everything around them simulated. */
 public final class SimCluster {
     private static final Pattern DAMAGE = Pattern.compile(
-            "simulated/.*(damaged|truncated|lacks a segment|lost its header)|storage is damaged|Lost \\d+ retained");
+            "simulated/.*(damaged|truncated|lacks a segment|lost its header)|(storage|it) is damaged|Lost \\d+ retained"
+                    + "|only in the previous storage");
 
     private final Scheduler scheduler;
     private final Settings settings;
@@ -96,7 +97,7 @@ public final class SimCluster {
         if (narrator != null) {
             note(level + " " + text.get());
         }
-        boolean isEnvironment = template.contains("retrying every second")
+        boolean isEnvironment = (level == Level.ERROR && text.get().contains("retrying every second"))
                 || template.contains("Failed to persist the last journal writes")
                 || template.contains("Journal compaction failed")
                 || template.contains("gracefully timed out")

@@ -7,9 +7,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.rmqtt.api.cluster.CommandLog;
+import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.broker.Broker;
+import org.rmqtt.core.recovery.JournalSupervisor;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.SimExecutor;
@@ -25,10 +28,12 @@ public final class SimNode {
     private final SimDisk disk;
     private final Dice dice;
     private int starts;
+    private Supplier<Journal> journals = this::diskJournal;
+    private boolean isStorageEnabled = true;
     private Runnable beforeEnd = () -> {};
     private Runnable onBoot = () -> {};
 
-    /** When the node last had its storage plug-in stopped, in milliseconds; -1 if it never had. */
+    /** When the node last had its storage plug-in unloaded, in milliseconds; -1 if it never had. */
     private long lastWithoutStorage = -1;
 
     /** Null while no process runs. */
@@ -44,11 +49,14 @@ public final class SimNode {
 
         final List<SimConnection> connections = new ArrayList<>();
         Broker broker;
-        DiskJournal journal;
+        JournalSupervisor storage;
+        Journal journal;
         SimNetwork.Port port;
         SimLog.Server server;
         boolean listens;
         boolean isChanging;
+        boolean isEnding;
+        boolean hasJoined;
         boolean isStorageStopped;
         int pauses;
 
@@ -57,46 +65,75 @@ public final class SimNode {
             process.setBatchLimits(standard -> cluster.settings().limits().batchLimit(standard, salt));
             broker = new Broker(process, id, process, new TopicTrees());
             broker.memory().setLimit(cluster.settings().memoryBytes());
-            attachJournal();
+            storage = new JournalSupervisor(
+                    broker.journal(), broker.nodeDelivery().journal(), framework);
+            broker.journal()
+                    .restartRequest()
+                    .thenRunAsync(() -> shutDown(() -> start(isStandalone && !hasJoined)), framework);
+            if (isStorageEnabled) {
+                attachJournal();
+            }
             onBoot.run();
             if (isStandalone) {
-                listen();
+                afterRecovery(this::listen);
                 return;
             }
             broker.cluster().configure(cluster.settings().cluster());
             startPlugin(0);
             server.whenInUse().thenRunAsync(this::listen, framework);
             framework.schedule(
-                    () -> {
+                    () -> afterRecovery(() -> {
                         if (!listens) {
                             broker.cluster().waitForCluster(true);
                             listen();
                         }
-                    },
+                    }),
                     BOOT_TIMEOUT_MILLIS,
                     TimeUnit.MILLISECONDS);
         }
 
+        private void afterRecovery(Runnable action) {
+            (isStorageEnabled ? storage.opened() : CompletableFuture.completedFuture(null)).thenRun(() -> {
+                if (!isEnding) {
+                    action.run();
+                }
+            });
+        }
+
+        void shutDown(Runnable afterwards) {
+            if (isEnding) {
+                return;
+            }
+            isEnding = true;
+            isChanging = true;
+            broker.cluster().finish();
+            listens = false;
+            if (server != null) {
+                broker.cluster().unsetLog(server, true);
+                stopPlugin();
+            }
+            broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
+            detachJournal();
+            broker.close();
+            cluster.scheduler().after(0, () -> {
+                if (life == this) {
+                    end(true);
+                    afterwards.run();
+                }
+            });
+        }
+
         void listen() {
-            if (!listens) {
+            if (!listens && !isEnding) {
                 broker.begin();
                 listens = true;
             }
         }
 
         void attachJournal() {
-            journal = disk.openJournal(
-                    process,
-                    cluster.settings().journalBytes(),
-                    cluster.settings().limits().segmentBytes());
-            try {
-                broker.journal().use(journal);
-                noteStorageBack();
-            } catch (IOException e) {
-                // only a full or failing disk does that; a supervisor would start the process again
-                cluster.scheduler().after(0, this::failToStart);
-                process.await(new CompletableFuture<>(), Long.MAX_VALUE);
-            }
+            journal = journals.get();
+            storage.offer(journal);
+            noteStorageBack();
         }
 
         private void noteStorageBack() {
@@ -106,19 +143,16 @@ public final class SimNode {
 
         void stopStorage() {
             isStorageStopped = true;
+            storage.setRequired(false);
             detachJournal();
         }
 
-        private void failToStart() {
-            if (life == this) {
-                kill();
-            }
-        }
-
         void detachJournal() {
-            broker.journal().leave(journal);
+            storage.withdraw(journal);
             try {
-                journal.close();
+                if (journal instanceof DiskJournal files) {
+                    files.close();
+                }
             } catch (IOException e) {
                 // as after a crash, the next start finds a torn end
                 cluster.note("the journal of node " + id + " was not closed: " + e.getMessage());
@@ -126,6 +160,7 @@ public final class SimNode {
         }
 
         void startPlugin(int applied) {
+            hasJoined = true;
             port = cluster.network().open(id, process);
             broker.cluster().setNetwork(port);
             server = cluster.log()
@@ -179,6 +214,11 @@ public final class SimNode {
         return disk;
     }
 
+    /** Binds the journals of the current process. */
+    public JournalSupervisor storage() {
+        return life.storage;
+    }
+
     /** The current process, or null. */
     public SimProcess process() {
         return life == null ? null : life.process;
@@ -206,6 +246,7 @@ public final class SimNode {
                 && !life.process.hasStalledThread()
                 && disk.isHealthy()
                 && !isStorageFull()
+                && hasJournal()
                 && (cluster.settings().isStandalone()
                         || life.broker.cluster().isMember() && cluster.log().isInContact(id));
     }
@@ -273,27 +314,21 @@ public final class SimNode {
 
     /** SIGTERM: the node leaves gracefully, and its process ends. Does nothing unless the node {@link #isReady}. */
     public void terminate() {
-        change(ending -> {
-            ending.broker.cluster().finish();
-            ending.listens = false;
-            if (ending.server != null) {
-                ending.broker.cluster().unsetLog(ending.server, true);
-                ending.stopPlugin();
-            }
-            ending.broker.closeClients(ReasonCode.SERVER_SHUTTING_DOWN);
-            ending.detachJournal();
-            ending.broker.close();
-            cluster.scheduler().after(0, () -> ending.end(true));
-        });
+        change(ending -> ending.shutDown(() -> {}));
     }
 
-    /** Whether the node has run with its storage plug-in stopped at any time since the given one, in milliseconds. */
+    /** Whether the node has run with its storage plug-in unloaded at any time since the given one, in milliseconds. */
     public boolean hasRunWithoutStorageSince(long millis) {
         return life != null && life.isStorageStopped || lastWithoutStorage >= millis;
     }
 
+    /** Whether its journal is open. */
+    public boolean hasJournal() {
+        return broker() != null && broker().nodeDelivery().journal().readable() != null;
+    }
+
     boolean isStorageFull() {
-        return life != null && life.journal != null && !life.journal.trouble().isEmpty();
+        return life != null && life.storage != null && !life.storage.trouble().isEmpty();
     }
 
     /** The cluster plug-in is updated in place, which takes so long. */
@@ -364,7 +399,21 @@ public final class SimNode {
         });
     }
 
-    /** The storage plug-in is restarted, which takes so long. */
+    /** The storage bundle is updated, which takes so long. */
+    public void updateStorage(long millis) {
+        change(current -> {
+            current.detachJournal();
+            current.process.await(new CompletableFuture<>(), millis);
+            current.attachJournal();
+        });
+    }
+
+    /** The storage bundle is stopped until {@link #startStorage}, but its plug-in stays enabled. */
+    public void suspendStorage() {
+        change(Life::detachJournal);
+    }
+
+    /** The storage plug-in is unloaded for so long, which means memory only. */
     public void restartStorage(long millis) {
         change(current -> {
             current.stopStorage();
@@ -373,13 +422,31 @@ public final class SimNode {
         });
     }
 
-    /** The storage plug-in is stopped until {@link #startStorage}. */
+    /** The storage plug-in is unloaded until {@link #startStorage}. */
     public void stopStorage() {
         change(Life::stopStorage);
     }
 
+    private Journal diskJournal() {
+        return disk.openJournal(
+                process(),
+                cluster.settings().journalBytes(),
+                cluster.settings().limits().segmentBytes());
+    }
+
+    /** From its next start on, the storage plug-in offers this journal instead of the disk. */
+    public void useJournal(Supplier<Journal> journal) {
+        journals = journal;
+    }
+
+    /** Processes start without the storage plug-in until {@link #startStorage}. */
+    public void disableStorage() {
+        isStorageEnabled = false;
+    }
+
     /** The storage plug-in is started again. */
     public void startStorage() {
+        isStorageEnabled = true;
         change(Life::attachJournal);
     }
 
@@ -388,7 +455,9 @@ public final class SimNode {
         if (isReady()) {
             current.isChanging = true;
             current.framework.execute(() -> {
-                action.accept(current);
+                if (!current.isEnding) {
+                    action.accept(current);
+                }
                 current.isChanging = !current.listens;
             });
         }

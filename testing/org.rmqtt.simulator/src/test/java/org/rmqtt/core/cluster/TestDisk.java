@@ -8,13 +8,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.wire.KeptProto;
 
 /** A journal in memory, which writes on a simulated thread whenever somebody waits. */
-final class TestDisk implements Journal {
+final class TestDisk implements ResumableJournal {
     private final SimExecutor thread;
     private final Map<Long, byte[]> written = new TreeMap<>();
     private final Map<Long, JournalRecord> appended = new LinkedHashMap<>();
@@ -23,6 +23,7 @@ final class TestDisk implements Journal {
     private boolean isCleared;
     private int openGroups;
     private long last;
+    private long persisted;
 
     TestDisk(SimExecutor thread) {
         this.thread = thread;
@@ -106,6 +107,7 @@ final class TestDisk implements Journal {
             written.clear();
             isCleared = false;
         }
+        persisted = last;
         appended.forEach((number, record) -> written.put(number, record.bytes()));
         appended.clear();
         dropped.forEach(written::remove);
@@ -122,6 +124,7 @@ final class TestDisk implements Journal {
         TestDisk next = new TestDisk(thread);
         next.written.putAll(written);
         next.last = last;
+        next.persisted = persisted;
         return next;
     }
 
@@ -137,5 +140,26 @@ final class TestDisk implements Journal {
             }
         }
         return records;
+    }
+
+    @Override
+    public Handover suspend() {
+        write();
+        Handover rest = new Handover(
+                new Position("memory", persisted), new TreeMap<>(appended), List.copyOf(dropped), List.copyOf(waiting));
+        appended.clear();
+        dropped.clear();
+        waiting.clear();
+        return rest;
+    }
+
+    @Override
+    public Position recoveredPosition() {
+        return new Position("memory", persisted);
+    }
+
+    @Override
+    public void continueAfter(long number) {
+        last = number;
     }
 }

@@ -114,8 +114,8 @@ class UnreadCopiesTest {
     void aFollowerWhoseJournalWasEmptiedGetsItsReplicasAgain() {
         for (long follower = 2; follower <= 3; follower++) {
             TestDisk disk = disks.get(follower);
-            disk.clear();
             nodes.node(follower).leave(disk);
+            disk.clear();
             disk.sync();
             nodes.node(follower).use(disk);
         }

@@ -178,7 +178,7 @@ class BackfillTest extends ClusterScenario {
     }
 
     @Test
-    void aPrimaryWhoseJournalReturnsWithoutBackfilledRecordsGivesWayToAReplica() {
+    void backfilledRecordsThatAFullDiskHasNotAcceptedSurviveAStorageRestart() {
         start(9);
         cluster.expectDamage();
         SimNode primary = cluster.node(bystander);
@@ -196,13 +196,12 @@ class BackfillTest extends ClusterScenario {
         broker(bystander).memory().setLimit(limit);
         primary.disk().setFull(false);
         primary.startStorage();
-        until("the node has rejoined", () -> incarnation(bystander) != null && !before.equals(incarnation(bystander)));
-
-        expectAll(follower);
+        expectAll(bystander);
+        assertThat(incarnation(bystander)).isEqualTo(before);
     }
 
     @Test
-    void aFollowerThatHasLostRecordsDoesNotReplaceAPrimaryThatIsDown() {
+    void aFollowerKeepsWhatItConfirmedWhileItsStorageWasUnloaded() {
         start(10);
         cluster.expectDamage();
         SimNode lossy = cluster.node(follower);

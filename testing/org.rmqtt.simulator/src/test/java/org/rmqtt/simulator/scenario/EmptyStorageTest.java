@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.QoS;
@@ -19,31 +20,69 @@ class EmptyStorageTest extends ClusterScenario {
     private static final int SUBSCRIBERS = 6;
     private static final int MESSAGES = 60;
 
-    /** The nodes notice the restart one after the other; {@code first} is the first of them, and node 1 is the primary. */
-    @ParameterizedTest
-    @CsvSource({"1, 0", "2, 0", "1, 1000", "2, 1000", "3, 1000"})
-    void theMessagesInMemorySurviveAndTheLossOfTheOthersIsReported(int first, int gapMillis) {
-        create(first, new SimCluster.Settings(3, Duration.ofSeconds(2), 512 << 10, 256 << 20))
+    private List<VolatileJournal> journals;
+    private List<SimClient> subscribers;
+
+    private void fill(long seed, int messages) {
+        create(seed, new SimCluster.Settings(3, Duration.ofSeconds(2), 512 << 10, 256 << 20))
                 .start();
         cluster.nodes().forEach(SimNode::stopStorage);
         settle();
-        List<VolatileJournal> journals =
-                cluster.nodes().stream().map(VolatileJournal::new).toList();
+        journals = cluster.nodes().stream().map(VolatileJournal::new).toList();
         settle();
         SimClient publisher = clean("publisher", 2);
-        List<SimClient> subscribers = IntStream.range(0, SUBSCRIBERS)
+        subscribers = IntStream.range(0, SUBSCRIBERS)
                 .mapToObj(i -> offlineSubscriber("t" + i))
                 .toList();
         for (SimClient each : subscribers) {
-            for (int i = 0; i < MESSAGES; i++) {
+            for (int i = 0; i < messages; i++) {
                 publisher.publish(new SimClient.Published(each.id(), "m" + i, QoS.EXACTLY_ONCE, false, 3000));
             }
         }
         until("all messages are acknowledged", publisher::isQuiet);
         settle();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1", "2", "3"})
+    void theLossOfOneNodesServerLosesNothing(int node) {
+        fill(node, MESSAGES);
+        cluster.expectDamage();
+        journals.get(node - 1).restartEmpty();
+        journals.get(node - 1).offerAgain();
+        cluster.scheduler().runFor(60_000);
+        expectAfterFailover(MESSAGES);
+    }
+
+    @Test
+    void nothingIsLostAndNoNodeRestartsIfAllMessagesAreInMemory() {
+        fill(1, 2);
+        SimClient bystander = clean("bystander", 1);
+        journals.forEach(VolatileJournal::restartEmpty);
+        journals.forEach(VolatileJournal::offerAgain);
+        cluster.scheduler().runFor(20_000);
+        assertThat(bystander.isConnected()).isTrue();
+        expectAfterFailover(2);
+    }
+
+    private void expectAfterFailover(int messages) {
+        cluster.node(1).kill();
+        subscribers.forEach(each -> connect(each, 2));
+        cluster.scheduler().runFor(10_000);
+        assertThat(subscribers).allSatisfy(each -> assertThat(each.deliveries()).hasSize(messages));
+    }
+
+    /** The nodes notice the restart one after the other; {@code first} is the first of them, and node 1 is the primary. */
+    @ParameterizedTest
+    @CsvSource({"1, 0", "2, 0", "1, 1000", "2, 1000", "3, 1000"})
+    void theMessagesInMemorySurviveAndTheLossOfTheOthersIsReported(int first, int gapMillis) {
+        fill(first, MESSAGES);
         assertThat(broker(1).memory().hasPlenty()).isFalse();
 
+        cluster.expectDamage();
         cluster.expectLoss();
+        List<String> log = new ArrayList<>();
+        cluster.narrateTo(log::add);
         journals.forEach(VolatileJournal::restartEmpty);
         List<Integer> inMemory = new ArrayList<>();
         for (int i = 0; i < journals.size(); i++) {
@@ -55,16 +94,20 @@ class EmptyStorageTest extends ClusterScenario {
             journals.get(node - 1).offerAgain();
             cluster.scheduler().runFor(gapMillis);
         }
-        cluster.scheduler().runFor(10_000);
-        assertThat(runtime(1).counters().get("session.salvaged"))
-                .isPositive()
-                .isEqualTo(inMemory.stream().filter(count -> count < MESSAGES).count());
+        cluster.scheduler().runFor(60_000);
 
         // the followers must have got the messages again
         cluster.node(1).kill();
         subscribers.forEach(each -> connect(each, 2));
         cluster.scheduler().runFor(10_000);
-        assertThat(subscribers.stream().map(each -> each.deliveries().size())).isEqualTo(inMemory);
+        assertThat(subscribers).anyMatch(each -> each.deliveries().size() < MESSAGES);
+        for (int i = 0; i < SUBSCRIBERS; i++) {
+            SimClient each = subscribers.get(i);
+            assertThat(each.received()).doesNotHaveDuplicates().hasSizeGreaterThanOrEqualTo(inMemory.get(i));
+            if (each.deliveries().size() < MESSAGES) {
+                assertThat(log).anyMatch(line -> line.contains("Session " + each.id() + " may have lost messages"));
+            }
+        }
     }
 
     private SimClient offlineSubscriber(String topic) {

@@ -1,53 +1,51 @@
 package org.rmqtt.simulator.scenario;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.rmqtt.simulator.world.SimNode;
 
 /** Stands in for a Redis without persistence: it can lose all records, and is then offered to the broker again. */
-final class VolatileJournal implements Journal {
+final class VolatileJournal implements ResumableJournal {
     private final SimNode node;
-    private final Executor callbacks;
-    private final Executor offer;
+    private Executor callbacks;
     private final Map<Long, byte[]> records = new TreeMap<>();
     private long lastNumber;
+    /** Like the plug-in, it neither writes nor reads between a loss and its next recovery. */
+    private boolean isLost;
+
+    private final List<Runnable> unconfirmed = new ArrayList<>();
 
     /** Gives this journal to a node whose storage plug-in is stopped. */
     VolatileJournal(SimNode node) {
         this.node = node;
-        this.callbacks = node.process().newThread("journal");
-        this.offer = node.process().newThread("offer");
-        offer.execute(this::use);
-    }
-
-    private void use() {
-        try {
-            node.broker().journal().use(this);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        node.useJournal(() -> {
+            callbacks = node.process().newThread("journal");
+            return this;
+        });
+        node.startStorage();
     }
 
     /** The server has restarted without its data. */
     void restartEmpty() {
-        records.clear();
+        isLost = true;
     }
 
     /** The plug-in has noticed that. */
     void offerAgain() {
-        offer.execute(() -> {
-            node.broker().journal().leave(this);
-            use();
-        });
+        node.updateStorage(0);
     }
 
     @Override
     public void recover(Visitor visitor) {
+        if (isLost) {
+            records.clear();
+            isLost = false;
+        }
         new TreeMap<>(records).forEach(visitor::visit);
     }
 
@@ -69,12 +67,19 @@ final class VolatileJournal implements Journal {
 
     @Override
     public void whenKept(Runnable action) {
-        callbacks.execute(action);
+        if (isLost) {
+            unconfirmed.add(action);
+        } else {
+            callbacks.execute(action);
+        }
     }
 
     @Override
     public void read(long[] numbers, Visitor visitor, Runnable done) {
         callbacks.execute(() -> {
+            if (isLost) {
+                return;
+            }
             for (long number : numbers) {
                 byte[] record = records.get(number);
                 if (record != null) {
@@ -87,6 +92,23 @@ final class VolatileJournal implements Journal {
 
     @Override
     public boolean hasRoom() {
-        return true;
+        return !isLost;
+    }
+
+    @Override
+    public Handover suspend() {
+        Handover rest = new Handover(recoveredPosition(), new TreeMap<>(), List.of(), List.copyOf(unconfirmed));
+        unconfirmed.clear();
+        return rest;
+    }
+
+    @Override
+    public Position recoveredPosition() {
+        return new Position("volatile", lastNumber);
+    }
+
+    @Override
+    public void continueAfter(long number) {
+        lastNumber = number;
     }
 }

@@ -7,8 +7,6 @@ import java.util.Deque;
 import java.util.Dictionary;
 import java.util.Hashtable;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.cm.ConfigurationAdmin;
@@ -18,13 +16,13 @@ import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.condition.Condition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.operation.Backup;
 import org.rmqtt.api.plugin.PluginFigures;
-import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.DiskJournal;
 import org.slf4j.Logger;
@@ -70,13 +68,21 @@ public final class SessionStorage implements PluginFigures {
                 configurations.getConfiguration("org.rmqtt.node", "?").getProperties();
         node = ofNode == null ? "1" : String.valueOf(ofNode.get("id"));
         place = Place.of(config(properties), node, data);
+        // unless the core learns that the type is ram, it waits for a journal
+        offer(
+                Condition.class,
+                Condition.INSTANCE,
+                Map.of(
+                        Condition.CONDITION_ID,
+                        "rmqtt.storage.type",
+                        "ram",
+                        place.folder() == null && !place.isRedis()));
         redis = place.isRedis() ? new RedisPlugin(context) : null;
         if (place.folder() == null) {
             journal = null;
             if (redis == null) {
                 LOG.info("Sessions are not persisted (storage.type = ram)");
-                // with a journal the core says when everything is back
-                offer(Readiness.class, new NothingToDo(), Map.of());
+
             } else {
                 LOG.info("Sessions are persisted in Redis (storage.type = redis)");
             }
@@ -92,19 +98,6 @@ public final class SessionStorage implements PluginFigures {
 
     private <T> void offer(Class<T> type, T service, Map<String, Object> properties) {
         offered.push(context.registerService(type, service, new Hashtable<>(properties)));
-    }
-
-    /** Nobody has to wait for this plug-in. */
-    private static final class NothingToDo implements Readiness {
-        @Override
-        public String plugin() {
-            return NAME;
-        }
-
-        @Override
-        public CompletionStage<Void> ready() {
-            return CompletableFuture.completedFuture(null);
-        }
     }
 
     private static StorageConfig config(Map<String, Object> properties) {

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 
 /** What every {@link Journal} promises, whatever keeps the records. */
 public abstract class JournalContract {
@@ -212,5 +213,23 @@ public abstract class JournalContract {
         awaitKept();
         assertThat(journal.hasRoom()).isTrue();
         assertThat(read(numbers)).hasSize(10);
+    }
+
+    @Test
+    void aSuspendedJournalIsContinuedWithTheSameNumbers() throws IOException {
+        restart();
+        long first = append("first");
+        ResumableJournal.Handover handover = ((ResumableJournal) journal).suspend();
+        assertThat(handover.appended()).isEmpty();
+        assertThat(handover.persisted().number()).isEqualTo(first);
+
+        restart();
+        ResumableJournal next = (ResumableJournal) journal;
+        assertThat(next.recoveredPosition()).isEqualTo(handover.persisted());
+        next.atOnce(() -> {
+            next.continueAfter(first + 1000);
+            assertThat(append("second")).isEqualTo(first + 1001);
+        });
+        assertThat(restart()).containsExactly(Map.entry(first, "first"), Map.entry(first + 1001, "second"));
     }
 }

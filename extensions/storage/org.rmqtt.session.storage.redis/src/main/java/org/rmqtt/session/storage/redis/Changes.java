@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal.Handover;
 
 /**
  * What goes to Redis together: records that nobody has dropped yet, drops of records that are there already, and who is to be
@@ -44,7 +45,23 @@ final class Changes {
     long append(JournalRecord record) {
         records.put(++last, record);
         bytes += cost(record);
+        // recovery drops the records of an incomplete write, and a resumed journal writes them again
+        drops.computeIfPresent(last / BUCKET, (bucket, places) -> {
+            places.clear((int) (last % BUCKET));
+            return places.isEmpty() ? null : places;
+        });
         return last;
+    }
+
+    void continueAfter(long number) {
+        last = number;
+    }
+
+    void addTo(Handover handover) {
+        handover.appended().putAll(records);
+        drops.forEach((bucket, places) ->
+                places.stream().forEach(place -> handover.dropped().add(bucket * BUCKET + place)));
+        handover.callbacks().addAll(calls);
     }
 
     void drop(long number) {

@@ -79,9 +79,7 @@ final class Offer implements Runnable {
                 // the broker has taken everything back when this returns
                 ServiceRegistration<Journal> registration =
                         context.registerService(Journal.class, journal, new Hashtable<>());
-                if (isOffered) {
-                    LOG.info("Rewrote the journal to Redis from memory");
-                }
+
                 isOffered = true;
                 ready.complete(null);
                 news.acquire();

@@ -7,14 +7,15 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.config.Settings;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * tells those who wait once Redis has confirmed it. While it does, the next changes gather. While Redis is away, it is tried again
  * until it is back.
  */
-public final class RedisJournal implements Journal, Closeable {
+public final class RedisJournal implements ResumableJournal, Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(RedisJournal.class);
 
     /** What nobody waits for is sent this much later: most messages are acknowledged by then, and never sent. */
@@ -74,6 +75,10 @@ public final class RedisJournal implements Journal, Closeable {
 
     /** How many are about to do something that belongs together. */
     private int held;
+    /** The last number of the changes that Redis has confirmed. */
+    private long persisted;
+
+    private long recovered;
 
     /** Whether the thread that writes waits for anything to do. */
     private boolean sleeps;
@@ -156,9 +161,11 @@ public final class RedisJournal implements Journal, Closeable {
     @Override
     public void recover(Visitor visitor) throws IOException {
         end(0);
-        long last = persist(store::claim);
         isOutdated = false;
+        long last = persist(store::claim);
         synchronized (this) {
+            persisted = last;
+            recovered = last;
             waiting = new Changes(last + LOST_NUMBERS);
             sending = waiting;
         }
@@ -176,6 +183,33 @@ public final class RedisJournal implements Journal, Closeable {
         }
         writer = thread(this::write, "rmqtt-redis");
         writer.start();
+    }
+
+    @Override
+    public synchronized Position recoveredPosition() {
+        return new Position(store.prefix(), recovered);
+    }
+
+    @Override
+    public synchronized void continueAfter(long number) {
+        waiting.continueAfter(number);
+    }
+
+    @Override
+    public Handover suspend() {
+        end(CLOSE_MILLIS);
+        synchronized (this) {
+            // no journal continues one that Redis has lost
+            Position position = new Position(isOutdated ? "" : store.prefix(), persisted);
+            Handover rest = new Handover(position, new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+            if (sending != waiting) {
+                sending.addTo(rest);
+            }
+            waiting.addTo(rest);
+            waiting = new Changes(waiting.last());
+            sending = waiting;
+            return rest;
+        }
     }
 
     @FunctionalInterface
@@ -278,6 +312,7 @@ public final class RedisJournal implements Journal, Closeable {
 
     @Override
     public String trouble() {
+
         if (!trouble.isEmpty()) {
             return trouble;
         }
@@ -359,13 +394,20 @@ public final class RedisJournal implements Journal, Closeable {
                 Changes changes = take();
                 send(changes);
                 synchronized (this) {
+                    if (sending != changes) {
+                        // suspend() has given up waiting for this write
+                        return;
+                    }
+                    persisted = changes.last();
                     sending = waiting;
                     changed(false);
                 }
                 changes.calls().forEach(RedisJournal::call);
             } while (!isDone);
+        } catch (RedisStore.LostException e) {
+            whenLost.run();
         } catch (InterruptedException | IOException e) {
-            LOG.error("Failed to persist the last journal writes, which are lost: {}", trouble);
+            LOG.error("Failed to persist the last journal writes, which were not acknowledged: {}", trouble);
         } catch (RuntimeException e) {
             trouble = "persistence to Redis stopped because of an internal error: " + e;
             LOG.error("{}", trouble, e);
@@ -412,10 +454,11 @@ public final class RedisJournal implements Journal, Closeable {
                 isOutdated = whenLost != null;
                 setTrouble(e.getMessage());
                 persist(store::claim);
-                steps = new Steps(changes);
                 if (isOutdated) {
-                    whenLost.run();
+                    // these changes mean nothing without the earlier ones, so they must not be confirmed
+                    throw e;
                 }
+                steps = new Steps(changes);
             } catch (IOException e) {
                 setTrouble(e.getMessage());
                 pause(e);

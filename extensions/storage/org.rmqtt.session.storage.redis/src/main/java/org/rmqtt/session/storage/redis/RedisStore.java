@@ -148,8 +148,13 @@ final class RedisStore implements Closeable {
         remembered.clear();
         rememberedBytes = 0;
         lastStep = 0;
+
         replicatedStep = -1;
         return (Long) answer;
+    }
+
+    String prefix() {
+        return prefix;
     }
 
     /** What the operator of Redis should know. */
@@ -310,6 +315,7 @@ final class RedisStore implements Closeable {
      * @return false if there are no more
      */
     boolean scan(Position position, Journal.Visitor visitor) throws IOException {
+        completed = List.of(name, "0");
         link.connect();
         List<?> found = (List<?>) link.call(script(
                 Scripts.SCAN,

@@ -104,11 +104,12 @@ final class Scripts {
     /**
      * Gives records by bucket and place, until there are enough bytes; false for one that is not there. The first arguments: how many
      * bytes, the name of the process, and a step that must be done. After a failover, a record is missing until its step is resent.
+     * A Redis that has lost the claim is not read either: the writer must report that first.
      */
     static final String READ =
             """
             local state = redis.call('HMGET', KEYS[1], 'owner', 'step')
-            if state[1] == ARGV[2] and tonumber(state[2]) < tonumber(ARGV[3]) then
+            if state[1] ~= ARGV[2] or tonumber(state[2]) < tonumber(ARGV[3]) then
               return redis.error_reply('TRYAGAIN writes are being resent')
             end
             local found, size = {}, 0

@@ -184,12 +184,14 @@ class OutageTest {
         kept(journal).join();
         server.call("FLUSHALL");
         long second = append(journal, "second");
-        kept(journal).join();
+        CompletableFuture<Void> confirmed = kept(journal);
 
         assertThat(losses.tryAcquire(1, TimeUnit.MINUTES)).isTrue();
         assertThat(journal.hasRoom()).isFalse();
         assertThat(journal.trouble()).contains("lost");
-        assertThat(recover(journal)).containsExactly(Map.entry(second, "second"));
+        assertThat(journal.suspend().appended()).containsOnlyKeys(second);
+        assertThat(confirmed).isNotDone();
+        assertThat(recover(journal)).isEmpty();
         assertThat(journal.hasRoom()).isTrue();
     }
 

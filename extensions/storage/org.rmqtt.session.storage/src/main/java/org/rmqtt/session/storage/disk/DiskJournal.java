@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
-import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * A journal in files of a folder. Threads of the broker hand over what is to be kept and go on; one thread writes all that has
  * come meanwhile at once, forces it, and tells those who wait. While it does, the next group gathers.
  */
-public final class DiskJournal implements Journal, Closeable {
+public final class DiskJournal implements ResumableJournal, Closeable {
     /** Opens the folder when the journal is asked for what it keeps. */
     @FunctionalInterface
     public interface Opener {
@@ -70,6 +70,7 @@ public final class DiskJournal implements Journal, Closeable {
     private final Counts counts = new Counts(LOG::error);
     private volatile long mostBytes;
     private Folder folder;
+    private Position recovered;
     private volatile SegmentStore store;
     private volatile GroupCommit groups;
 
@@ -130,6 +131,7 @@ public final class DiskJournal implements Journal, Closeable {
         try {
             quota = Quota.of(mostBytes, folder.total());
             groups = new GroupCommit(store, store.open());
+            recovered = new Position(folder.where(""), groups.intake().last());
             store.visit(visitor);
             measure();
         } catch (IOException | RuntimeException e) {
@@ -140,6 +142,26 @@ public final class DiskJournal implements Journal, Closeable {
         SegmentStore opened = store;
         Scrubber.start(opened, care, () -> store == opened && !isClosing);
         rest();
+    }
+
+    @Override
+    public Position recoveredPosition() {
+        return recovered;
+    }
+
+    @Override
+    public void continueAfter(long number) {
+        groups.intake().continueAfter(number);
+    }
+
+    @Override
+    public Handover suspend() {
+        try {
+            end();
+        } catch (IOException e) {
+            LOG.warn("Failed to close the journal gracefully: {}", e.getMessage());
+        }
+        return groups.handOver(recovered.storage());
     }
 
     /** Another quota counts from now on. */
@@ -274,7 +296,7 @@ public final class DiskJournal implements Journal, Closeable {
             isDone = turn();
         } while (isDone && !groups.isEmpty() && !groups.isHeld());
         if (!isDone) {
-            LOG.error("Failed to persist the last journal writes, which are lost: {}", failure);
+            LOG.error("Failed to persist the last journal writes, which were not acknowledged: {}", failure);
         }
     }
 
@@ -318,6 +340,9 @@ public final class DiskJournal implements Journal, Closeable {
 
     private void care() {
         isCareDue.set(false);
+        if (store == null) {
+            return;
+        }
         try {
             quota = Quota.of(mostBytes, folder.total());
             while (!isClosing && store.compact(segmentBytes(), !shortage.isEmpty())) {

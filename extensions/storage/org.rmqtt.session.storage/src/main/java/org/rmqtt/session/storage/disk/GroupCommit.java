@@ -1,7 +1,13 @@
 package org.rmqtt.session.storage.disk;
 
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
 import org.rmqtt.api.journal.JournalRecord;
+import org.rmqtt.api.journal.ResumableJournal.Handover;
+import org.rmqtt.api.journal.ResumableJournal.Position;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +27,10 @@ final class GroupCommit {
 
     /** How many are about to do something that belongs together. */
     private int held;
+    /** The last number of the last group that was written. */
+    private long persisted;
+
+    private boolean isHandedOver;
 
     /** Bytes that have come and are not waiting any more. */
     private volatile long released;
@@ -33,6 +43,7 @@ final class GroupCommit {
     GroupCommit(SegmentStore store, long last) {
         this.store = store;
         intake = new Intake(last);
+        persisted = last;
     }
 
     Intake intake() {
@@ -80,7 +91,7 @@ final class GroupCommit {
     void turn(long segmentBytes) throws IOException {
         Group group;
         synchronized (this) {
-            if (held > 0) {
+            if (held > 0 || isHandedOver) {
                 return;
             }
             gather();
@@ -103,8 +114,31 @@ final class GroupCommit {
         synchronized (this) {
             writing = Group.NONE;
             released += group.bytes();
+            persisted = group.hasChanges() ? group.last() : persisted;
+            if (isHandedOver) {
+                return;
+            }
         }
         group.calls().forEach(GroupCommit::call);
+    }
+
+    /** Returns what has not been written, including a write that is stuck. Nothing is confirmed afterwards. */
+    synchronized Handover handOver(String storage) {
+        gather();
+        isHandedOver = true;
+        Handover rest =
+                new Handover(new Position(storage, persisted), new TreeMap<>(), new ArrayList<>(), new ArrayList<>());
+        for (Group group : List.of(writing, waiting)) {
+            for (int i = 0; i < group.end(); i++) {
+                if (group.record(i) != null) {
+                    rest.appended().put(group.number(i), group.record(i));
+                }
+            }
+            group.drops().forEach((from, to) -> LongStream.rangeClosed(from, to).forEach(rest.dropped()::add));
+            rest.callbacks().addAll(group.calls());
+        }
+        waiting = new Group();
+        return rest;
     }
 
     /** Calls somebody whose faults are not ours. */

@@ -65,6 +65,13 @@ final class Intake {
         add(Kind.DROP, null, number, STEP_BYTES);
     }
 
+    /** Changes the last number that was assigned; it is an empty drop for the writer. */
+    void continueAfter(long number) {
+        latest.updateAndGet(before -> before.last == number
+                ? before
+                : new Step(Kind.DROP, null, 0, number, before.bytes + STEP_BYTES, before));
+    }
+
     void clear() {
         add(Kind.CLEAR, null, 0, STEP_BYTES);
     }

@@ -1,0 +1,90 @@
+package org.rmqtt.core.recovery;
+
+import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.journal.JournalAttachment;
+import org.rmqtt.core.memory.StoreSize;
+import org.rmqtt.wire.KeptProto;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Gives the records of a journal to the parts that recover them. Blocks. */
+final class JournalScan {
+    private static final Logger LOG = LoggerFactory.getLogger(JournalBinding.LOGGER);
+    private static final int READ_RECORDS = 1000;
+
+    private final Environment env;
+    private final List<PersistentPart> parts;
+    private final JournalAttachment journal;
+
+    JournalScan(Environment env, List<PersistentPart> parts, JournalAttachment journal) {
+        this.env = env;
+        this.parts = parts;
+        this.journal = journal;
+        parts.forEach(part -> part.beginScan(journal));
+    }
+
+    /** Opens the journal, and measures the heap that its records need. */
+    void recoverAll(StoreSize storeSize) throws IOException {
+        try (StoreSize.Scan size = storeSize.scan("journal");
+                RecordPipeline pipeline = new RecordPipeline(env, (number, record) -> {
+                    if (RecordWeights.add(record, size)) {
+                        take(number, record);
+                    } else if (size.beginsToDiscard()) {
+                        parts.forEach(part -> part.beginScan(new JournalAttachment(env, journal)));
+                    }
+                })) {
+            journal.recover((number, bytes) -> {
+                KeptProto record = parse(number, bytes);
+                if (record != null) {
+                    pipeline.add(number, record, bytes.length);
+                }
+            });
+            pipeline.finish();
+        }
+    }
+
+    /** Reads records of a journal that is open. */
+    void read(long[] numbers) {
+        for (int from = 0; from < numbers.length; from += READ_RECORDS) {
+            CompletableFuture<Void> read = new CompletableFuture<>();
+            journal.read(
+                    Arrays.copyOfRange(numbers, from, Math.min(numbers.length, from + READ_RECORDS)),
+                    (number, bytes) -> {
+                        try {
+                            KeptProto record = parse(number, bytes);
+                            if (record != null) {
+                                take(number, record);
+                            }
+                        } catch (RuntimeException e) {
+                            read.completeExceptionally(e);
+                        }
+                    },
+                    () -> read.complete(null));
+            env.join(read);
+        }
+    }
+
+    private void take(long number, KeptProto record) {
+        for (PersistentPart part : parts) {
+            if (part.take(number, record)) {
+                return;
+            }
+        }
+        journal.drop(number);
+    }
+
+    static @Nullable KeptProto parse(long number, byte[] bytes) {
+        try {
+            return KeptProto.parseFrom(bytes);
+        } catch (InvalidProtocolBufferException e) {
+            LOG.error("Skipped journal record {}, which cannot be parsed: {}", number, e.getMessage());
+            return null;
+        }
+    }
+}
