@@ -162,15 +162,21 @@ final class Workload {
         }
     }
 
-    /** Adds a subscriber whose queue fills up. The other queues have room for everything. */
+    /** Adds a subscriber whose queue fills up, and may shorten those of the shared group. The other queues have room for everything. */
     private void addShortQueue(WhenFull policy) {
         cluster.nodes()
                 .forEach(node -> node.onBoot(() -> node.broker().registry().setWhenFull(policy)));
         SimClient subscriber = add("bounded", false).withMaxQueued(dice.pick(List.of(2, 10, 50)));
         subscriber.subscribe("t/#", dice.pick(RELIABLE));
         newest().isSleeper = dice.oneIn(2);
+        List<SimClient> bounded = new ArrayList<>(List.of(subscriber));
+        if (dice.oneIn(2)) {
+            clients().stream()
+                    .filter(client -> client.id().startsWith("member"))
+                    .forEach(member -> bounded.add(member.withMaxQueued(subscriber.maxQueued())));
+        }
         if (policy == WhenFull.DROP_OLDEST) {
-            lossyClients.add(subscriber);
+            lossyClients.addAll(bounded);
         }
     }
 
