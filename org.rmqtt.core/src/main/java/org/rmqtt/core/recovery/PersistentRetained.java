@@ -56,7 +56,11 @@ public final class PersistentRetained implements PersistentPart {
             return false;
         }
         try {
-            recovery.add(number, WireMessages.decode(record.getRetained()));
+            recovery.add(
+                    number,
+                    WireMessages.decode(record.getRetained()),
+                    record.getRetainedVersionTime(),
+                    record.getRetainedVersionNode());
             return true;
         } catch (InvalidProtocolBufferException e) {
             return false;

@@ -56,8 +56,10 @@ public final class RetainedJournal {
         private Recovery() {}
 
         /** Adds a record, the oldest first. */
-        public void add(long record, Message message) {
+        public void add(long record, Message message, long versionTime, long versionNode) {
             RetainedSlot slot = new RetainedSlot(message);
+            slot.versionTime = versionTime;
+            slot.versionNode = versionNode;
             slot.record = record;
             lastRecord = Math.max(lastRecord, record);
             cacheBytesLeft -= slot.weight();

@@ -238,7 +238,8 @@ public final class RetainedMessages {
         RetainedSlot old = trie.slot(message.topic());
         RetainRefusal refusal = refusalOf(message, old, true);
         if (refusal == null) {
-            changed(message.topic(), store(message, old));
+            Version version = nextVersion(false);
+            changed(message.topic(), store(message, old, version), version);
         }
         return refusal;
     }
@@ -246,15 +247,20 @@ public final class RetainedMessages {
     private void remove(String topic) {
         synchronized (this) {
             delete(trie.slot(topic));
-            changed(topic, null);
+            changed(topic, null, nextVersion(true));
         }
         // the store may have one that there was no room for here
         tell(current -> current.remove(topic));
     }
 
-    /** Puts a message into the slot of its topic, or into a new one if that is null. */
-    private RetainedSlot store(Message message, RetainedSlot old) {
+    /** Puts a message into the slot of its topic, or into a new one if that is null. Its record gets the version, if there is one. */
+    private RetainedSlot store(Message message, RetainedSlot old, Version version) {
         RetainedSlot slot = old == null ? new RetainedSlot(message) : old;
+        if (version != null) {
+            versions.forget(slot);
+        }
+        slot.versionTime = version == null ? 0 : version.time();
+        slot.versionNode = version == null ? 0 : version.node();
         if (old == null) {
             trie.add(slot);
             payloads.added(slot);
@@ -373,7 +379,7 @@ public final class RetainedMessages {
     public record Offer(
             String topic, long versionTime, long versionNode, long number, long createdMillis, int weight) {}
 
-    /** From now on each change has a version, so that other nodes can have copies. What is there has that of its creation. */
+    /** From now on each change has a version, so that other nodes can have copies. What has none gets that of its creation. */
     public synchronized void replicate(long nodeId) {
         ownNode = nodeId;
         if (versions == null) {
@@ -394,7 +400,9 @@ public final class RetainedMessages {
     }
 
     private Version versionOf(RetainedSlot slot) {
-        return new Version(RetainedVersions.timeOf(slot.createdMillis()), ownNode, false);
+        return slot.versionTime == 0
+                ? new Version(RetainedVersions.timeOf(slot.createdMillis()), ownNode, false)
+                : new Version(slot.versionTime, slot.versionNode, false);
     }
 
     /** Sets who gets the topic of each change that this node makes; under the lock of this. */
@@ -627,7 +635,7 @@ public final class RetainedMessages {
                 delete(old);
                 know(topic, theirs);
             } else if (refusal == null) {
-                know(store(message, old), theirs);
+                know(store(message, old, theirs), theirs);
             } else {
                 delete(old);
                 withhold(message, theirs, refusal);
@@ -654,10 +662,14 @@ public final class RetainedMessages {
         }
     }
 
+    /** Null outside a cluster. */
+    private Version nextVersion(boolean isRemoval) {
+        return versions == null ? null : versions.next(ownNode, isRemoval, env.currentTimeMillis());
+    }
+
     /** This node has put a message into a slot, or removed the topic if that is null. */
-    private void changed(String topic, RetainedSlot slot) {
-        if (versions != null) {
-            Version next = versions.next(ownNode, slot == null, env.currentTimeMillis());
+    private void changed(String topic, RetainedSlot slot, Version next) {
+        if (next != null) {
             if (slot == null) {
                 know(topic, next);
             } else {

@@ -208,16 +208,16 @@ final class RetainedPayloads {
         Journal current = target();
         Message message = slot.cached();
         if (current != null && slot.record == 0 && message != null) {
-            slot.record = current.append(new RetainedRecord(message));
+            slot.record = current.append(new RetainedRecord(message, slot.versionTime, slot.versionNode));
             lastRecord = slot.record;
             enqueue(slot);
         }
     }
 
-    private record RetainedRecord(Message message) implements JournalRecord {
+    private record RetainedRecord(Message message, long versionTime, long versionNode) implements JournalRecord {
         @Override
         public byte[] bytes() {
-            return WireEntries.retained(message);
+            return WireEntries.retained(message, versionTime, versionNode);
         }
 
         @Override

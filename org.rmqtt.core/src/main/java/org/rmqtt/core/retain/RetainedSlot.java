@@ -35,7 +35,10 @@ public final class RetainedSlot {
     boolean isDoubtful;
 
     boolean hasVersion;
+
+    /** Persisted with the message, so it may be set without {@link #hasVersion}; 0 for a message of a standalone node. */
     long versionTime;
+
     long versionNode;
 
     /** A slot that holds a message. */

@@ -126,6 +126,12 @@ final class RetainedCheck {
 
     /** Versions are timestamps, so a wrong clock can reverse the order of two writes unless the second node has seen the first. */
     private boolean supersedes(Publication later, Publication earlier) {
+        if (later.publisher().equals(earlier.publisher())
+                && later.visit() == earlier.visit()
+                && !later.isRetransmitted()
+                && !earlier.isRetransmitted()) {
+            return later.sequence() > earlier.sequence();
+        }
         long finished = earlier.isAcknowledged() && !earlier.isRetransmitted()
                 ? earlier.acknowledgedMillis()
                 : timeline.settledAfter(earlier.lastReadMillis());

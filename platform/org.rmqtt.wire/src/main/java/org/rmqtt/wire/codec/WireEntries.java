@@ -92,11 +92,19 @@ public final class WireEntries {
                 .bytes;
     }
 
-    /** A {@code KeptProto} with a retained message. */
-    public static byte[] retained(Message message) {
+    /** A {@code KeptProto} with a retained message and its version, which is 0 outside a cluster. */
+    public static byte[] retained(Message message, long versionTime, long versionNode) {
+        byte[] version = KeptProto.newBuilder()
+                .setRetainedVersionTime(versionTime)
+                .setRetainedVersionNode(versionNode)
+                .build()
+                .toByteArray();
         MessageParts parts = MessageParts.of(message);
         int size = parts.length();
-        return parts.into(new WireEntries(delimited(size)).begin(KeptProto.RETAINED_FIELD_NUMBER, size)).bytes;
+        return parts.into(
+                        new WireEntries(delimited(size) + version.length).begin(KeptProto.RETAINED_FIELD_NUMBER, size))
+                .raw(version)
+                .bytes;
     }
 
     /** A {@code KeptProto} with the packet identifier of an incoming QoS 2 message that goes to no shared group. */

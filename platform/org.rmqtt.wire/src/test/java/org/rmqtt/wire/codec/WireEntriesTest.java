@@ -135,9 +135,11 @@ class WireEntriesTest {
     void aRetainedMessageHasTheSameBytes() {
         for (int i = 0; i < 1000; i++) {
             Message message = message();
-            assertThat(WireEntries.retained(message))
+            assertThat(WireEntries.retained(message, (long) i << 40, i))
                     .isEqualTo(KeptProto.newBuilder()
                             .setRetained(generated(message))
+                            .setRetainedVersionTime((long) i << 40)
+                            .setRetainedVersionNode(i)
                             .build()
                             .toByteArray());
         }

@@ -109,6 +109,24 @@ class RetainedDurabilityTest extends ClusterScenario {
     }
 
     @Test
+    void anOlderMessageOfTheSameMillisecondDoesNotWinAfterARestart() {
+        start(ReplicaPolicy.DEFAULT);
+        publisher = persistent("persistent", 1);
+        settle();
+        Runnable resume = cluster.node(1).pause();
+        retain("older", 0);
+        // it is routed only when its packet identifier is committed
+        publisher.publish(new SimClient.Published("r", "newer", QoS.EXACTLY_ONCE, true, 0));
+        cluster.node(1).disk().setFull(true);
+        cluster.scheduler().runFor(200);
+        resume.run();
+        settle();
+        cluster.node(3).kill();
+        cluster.node(1).disk().setFull(false);
+        expectToSurvive("newer");
+    }
+
+    @Test
     void oneDiskIsEnoughIfThePolicySaysSo() {
         start(new ReplicaPolicy(2, 1));
         cluster.partition(List.of(1L));
