@@ -66,16 +66,27 @@ final class OrderCheck {
         return Optional.empty();
     }
 
+    /** A message that a full queue has dropped may come again from a replica, from its publisher, or from the publisher's node after a move. */
+    private boolean mayReturnAfterDrop(Publication sent, ClientHistory subscriber, Delivery delivery) {
+        return !subscriber.isClean()
+                && timeline.hasReportedDrop(
+                        subscriber, subscriber.connectionOf(delivery).session(), sent)
+                && (delivery.dup() || sent.is(Flag.RETRANSMITTED) || mayHaveMovedDuring(sent, subscriber));
+    }
+
+    private boolean mayHaveMovedDuring(Publication sent, ClientHistory subscriber) {
+        return !timeline.isSteady(sent.sentMillis(), sent.acknowledgedMillis())
+                || subscriber.connections().stream()
+                        .anyMatch(each -> each.startMillis() <= sent.acknowledgedMillis()
+                                && each.acceptedMillis() >= sent.sentMillis());
+    }
+
     private List<Flow> flowsOf(Publication sent, ClientHistory subscriber, Delivery delivery) {
         // a new primary retransmits what may have been sent, although its predecessor may have skipped it as expired
         if (delivery.dup() && sent.mayExpire()) {
             return List.of();
         }
-        // likewise if a full queue has dropped it; the publisher may then send it again, too
-        if (!subscriber.isClean()
-                && (delivery.dup() || sent.is(Flag.RETRANSMITTED))
-                && timeline.hasReportedDrop(
-                        subscriber, subscriber.connectionOf(delivery).session(), sent)) {
+        if (mayReturnAfterDrop(sent, subscriber, delivery)) {
             return List.of();
         }
         // if the first transmission may have reached nobody, a retransmission is a new message
