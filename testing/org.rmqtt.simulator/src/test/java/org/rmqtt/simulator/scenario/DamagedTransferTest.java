@@ -9,7 +9,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 
-/** A node finds damage while it sends an inbox, and rejoins with a new storage before the new primary has applied that. */
+/** A node finds damage while it sends an inbox. The new primary lags behind the log, and still takes it for a replica. */
 class DamagedTransferTest extends ClusterScenario {
     @Seeded
     void aDamagedReplicaDoesNotFinishItsAnswer(long seed) {
@@ -43,15 +43,17 @@ class DamagedTransferTest extends ClusterScenario {
                                 .id()
                         == next);
         cluster.node(next).applier().setStalled(true);
-        until("node 1 has a new storage", () -> storeOfNode1() != store);
-        settle();
-        cluster.node(next).applier().setStalled(false);
-        settle();
-        stallLoops(intact, false);
-        settle();
+        // a timer, because this thread does not continue while node 1 blocks in its shutdown
+        cluster.scheduler().afterMillis(1000, () -> {
+            cluster.node(next).applier().setStalled(false);
+            stallLoops(intact, false);
+        });
+        until(
+                "node 1 is back with a new storage",
+                () -> storeOfNode1() != store && cluster.node(1).isReady());
 
         connect(subscriber, next);
-        settle();
+        until("the last message has arrived", () -> subscriber.hasReceived("m59."));
         assertThat(subscriber.received()).containsAll(texts);
     }
 

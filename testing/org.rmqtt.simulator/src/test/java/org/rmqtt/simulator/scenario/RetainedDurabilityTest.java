@@ -75,6 +75,18 @@ class RetainedDurabilityTest extends ClusterScenario {
     }
 
     @Test
+    void aNodeWhoseStorageIsStoppedDoesNotCount() {
+        start(ReplicaPolicy.DEFAULT);
+        cluster.node(2).suspendStorage();
+        cluster.node(3).suspendStorage();
+        settle();
+        retain("new", 0);
+        expectNoAcknowledgement();
+        cluster.node(3).startStorage();
+        expectToSurvive("new");
+    }
+
+    @Test
     void anIsolatedNodeWaitsUntilItHasRejoined() {
         start(ReplicaPolicy.DEFAULT);
         Runnable heal = cluster.partition(List.of(1L));
