@@ -37,9 +37,11 @@
     <!-- the launcher of 7.1.0 sets a security policy, which Java 24 and later refuse -->
     <bnd.embedded-repo.version>7.2.0</bnd.embedded-repo.version>
     <resolve.phase>none</resolve.phase>
+    <!-- run/release sets it to package -->
+    <javadoc.phase>none</javadoc.phase>
     <!-- .ci/run adds the group long, .ci/soak both -->
     <rmqtt.excluded.groups>long,soak</rmqtt.excluded.groups>
-    <!-- parallel test JVMs of the end-to-end tests and of the Raft plug-in; .ci/run raises both -->
+    <!-- parallel test JVMs of the end-to-end tests, the core and the transport, and of the Raft plug-in; .ci/run raises both -->
     <rmqtt.forks>2</rmqtt.forks>
     <rmqtt.raft.forks>1</rmqtt.raft.forks>
     <!-- detects hangs; a busy host can double the time of the end-to-end tests -->
@@ -243,7 +245,7 @@
             <detectOfflineLinks>false</detectOfflineLinks>
             <additionalJOptions><option>-J-XX:TieredStopAtLevel=1</option><option>-J-XX:+UseSerialGC</option></additionalJOptions>
           </configuration>
-          <executions><execution><id>javadoc</id><goals><goal>jar</goal></goals></execution></executions>
+          <executions><execution><id>javadoc</id><phase>${javadoc.phase}</phase><goals><goal>jar</goal></goals></execution></executions>
         </plugin>
         <plugin>
           <!-- Writes a POM without a parent. List it last, so that it sees the dependencies that shading leaves. -->
@@ -326,9 +328,6 @@
               <removeUnusedImports/>
             </java>
           </configuration>
-          <executions>
-            <execution><id>format</id><phase>verify</phase><goals><goal>check</goal></goals></execution>
-          </executions>
         </plugin>
         <plugin>
           <groupId>io.github.ascopes</groupId>

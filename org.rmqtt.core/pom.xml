@@ -51,6 +51,8 @@
       <plugin>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
+          <!-- the jar waits for these tests, and few other modules are left to use the second CPU -->
+          <forkCount>${rmqtt.forks}</forkCount>
           <includes><include>${slow.tests}</include></includes>
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
         </configuration>

@@ -46,6 +46,11 @@
     <plugins>
       <plugin><groupId>biz.aQute.bnd</groupId><artifactId>bnd-maven-plugin</artifactId></plugin>
       <plugin><groupId>org.jacoco</groupId><artifactId>jacoco-maven-plugin</artifactId></plugin>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <!-- the tests of listeners mostly wait for timeouts and for changed files -->
+        <configuration><forkCount>${rmqtt.forks}</forkCount></configuration>
+      </plugin>
     </plugins>
   </build>
 </project>

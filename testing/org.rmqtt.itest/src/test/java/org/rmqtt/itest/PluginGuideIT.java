@@ -139,6 +139,7 @@ class PluginGuideIT {
         }
     }
 
+    /** Only {@code run/release} builds the Javadoc, and checks that it is there. */
     @ParameterizedTest
     @ValueSource(strings = {"org.rmqtt.api", "rmqtt-embedded", "rmqtt-embedded-plugins", "rmqtt-testkit", "rmqtt-bom"})
     void anArtifactHasWhatMavenCentralRequires(String artifact) {
@@ -151,7 +152,7 @@ class PluginGuideIT {
                 .doesNotContain("<parent>", "${", "org.rmqtt.core", "netty");
         List<String> suffixes = artifact.equals("rmqtt-bom")
                 ? List.of(".pom")
-                : List.of(".pom", ".jar", "-sources.jar", "-javadoc.jar");
+                : List.of(".pom", ".jar", "-sources.jar");
         for (String suffix : suffixes) {
             assertThat(List.of("", ".md5", ".sha1"))
                     .allSatisfy(checksum ->
