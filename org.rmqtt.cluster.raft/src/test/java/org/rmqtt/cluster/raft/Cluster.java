@@ -59,6 +59,14 @@ final class Cluster implements AutoCloseable {
         members.remove(id).close();
     }
 
+    /** Stops a node without its last snapshot, so that its recent commands are only in the log, as after a crash. */
+    void crash(long id) {
+        get(id).state.beforeWrite = () -> {
+            throw new IllegalStateException("simulated crash");
+        };
+        stop(id);
+    }
+
     Member get(long id) {
         return members.get(id);
     }

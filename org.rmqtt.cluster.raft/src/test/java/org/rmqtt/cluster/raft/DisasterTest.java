@@ -11,6 +11,8 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.rmqtt.cluster.raft.disk.Disk;
+import org.rmqtt.cluster.raft.disk.Folders;
 
 @Tag("long")
 class DisasterTest {
@@ -100,6 +102,45 @@ class DisasterTest {
             empty.stopAll();
             empty.startAll().awaitLogs();
             empty.awaitEqual(3);
+        }
+    }
+
+    @Test
+    void aDamagedClusterOfOneIsRecoveredUpToTheDefect() throws IOException {
+        try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
+            cluster.get(1).commit("in the snapshot");
+            cluster.stop(1);
+            cluster.startAll().awaitLogs().get(1).commit("in the log");
+            cluster.get(1).commit("lost");
+            cluster.crash(1);
+            Path segment = Damage.openSegment(cluster.disk(1));
+            Disk.REAL.truncate(segment, Files.size(segment) - 5);
+
+            Member member = cluster.start(1);
+            until("it names the way out", member::isRepairBlocked);
+            assertThat(ask(member, "recover", "").get(1)).contains("its damaged Raft log up to entry");
+            cluster.awaitLogs().get(1).commit("later");
+            cluster.crash(1);
+            assertThat(cluster.startAll().awaitLogs().get(1).state.texts())
+                    .containsExactly("in the snapshot", "in the log", "later");
+        }
+    }
+
+    @Test
+    void aDamagedClusterOfTwoIsRecoveredFromTheIntactNode() throws IOException {
+        try (Cluster cluster = new Cluster(folder, 2).startAll().awaitLogs()) {
+            cluster.get(2).commit("a");
+            cluster.crash(2);
+            Folders.delete(cluster.disk(2).resolve("raft/log"));
+            until("there is no leader", () -> cluster.get(1).node.status().leaderId() == 0);
+            until("it names the way out", cluster.start(2)::isRepairBlocked);
+            assertThat(ask(cluster.get(2), "recover", "").get(1)).contains("recover another node, or restore a backup");
+
+            assertThat(ask(cluster.get(1), "recover", "")).first().isEqualTo("done");
+            cluster.stop(2);
+            Folders.delete(cluster.disk(2));
+            cluster.start(2);
+            cluster.awaitLogs().awaitEqual(1);
         }
     }
 

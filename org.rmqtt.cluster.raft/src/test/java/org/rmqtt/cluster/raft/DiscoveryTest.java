@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.Map;
@@ -62,6 +63,19 @@ class DiscoveryTest {
     private void removeAfter(String duration) {
         cluster.extra.put("discovery_remove__after", duration);
         cluster.all().forEach(member -> member.update(keys(member.id)));
+    }
+
+    @Test
+    void aNodeWhoseFilesAreAllEmptyIsRepaired() throws IOException {
+        start(1, 2, 3);
+        cluster.awaitLogs().get(3).commit("a");
+        cluster.stop(3);
+        for (Path file : Damage.files(cluster.disk(3), ".*")) {
+            Files.write(cluster.disk(3).resolve(file), new byte[0]);
+        }
+        start(3);
+        cluster.awaitLogs().awaitEqual(1);
+        cluster.awaitVoters(3, 3);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -77,7 +78,8 @@ class FormationTest {
         assertThat(Greeting.of(Arrays.copyOf(bytes, bytes.length - 4)))
                 .as("of a release that says no level")
                 .isEqualTo(new Greeting(greeting.identity(), greeting.peers(), 0));
-        Greeting leader = new Greeting(greeting.identity(), greeting.peers(), 3, List.of("7-d", "8-e"));
+        Greeting leader =
+                new Greeting(greeting.identity(), greeting.peers(), 3, List.of("7-d", "8-e"), OptionalLong.of(41));
         assertThat(Greeting.of(leader.toBytes())).isEqualTo(leader);
     }
 }

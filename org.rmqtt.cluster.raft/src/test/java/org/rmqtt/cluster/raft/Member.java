@@ -78,6 +78,15 @@ final class Member implements Services, AutoCloseable {
         };
     }
 
+    boolean isDamaged() {
+        return node.status().reason().startsWith("Raft storage is damaged");
+    }
+
+    /** Whether it is damaged, and has found no leader to repair it. */
+    boolean isRepairBlocked() {
+        return isDamaged() && node.status().reason().contains("rmqttd cluster recover");
+    }
+
     boolean isLeader() {
         return node.status().isLeader();
     }

@@ -24,19 +24,6 @@ class PowerCutTest {
     @TempDir
     Path folder;
 
-    private static void copy(Path from, Path to) throws IOException {
-        try (Stream<Path> files = Files.walk(from)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Path target = to.resolve(from.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else {
-                    Files.copy(file, target);
-                }
-            }
-        }
-    }
-
     private static Path openSegment(Path disk) throws IOException {
         try (Stream<Path> files = Files.walk(disk)) {
             return files.filter(file -> file.getFileName().toString().startsWith("log_inprogress_"))
@@ -79,7 +66,7 @@ class PowerCutTest {
         Cluster after = new Cluster(folder.resolve("after"), cluster.ports.size());
         after.ports.putAll(cluster.ports);
         for (long id : cluster.ports.keySet()) {
-            copy(cluster.disk(id), after.disk(id));
+            Damage.copy(cluster.disk(id), after.disk(id));
         }
         return after;
     }
@@ -126,9 +113,9 @@ class PowerCutTest {
                 file.write(before ^ 1);
             }
             Member member = after.start(1);
-            until("it is said", () -> member.node.status().reason().contains("is corrupt at log entry"));
+            until("it is said", () -> member.node.status().reason().contains("No leader is reachable"));
             assertThat(member.node.status().reason())
-                    .contains(segment.toString(), "preserve the storage directories of all nodes");
+                    .contains(segment + " is corrupt at log entry", "preserve the storage directories of all nodes");
             assertThat(member.state.applied()).isZero();
         }
     }

@@ -6,6 +6,7 @@ import static org.rmqtt.test.support.Await.until;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -68,6 +69,24 @@ class SnapshotTest {
         }
     }
 
+    /** As after a crash between the installation of the leader's snapshot and the purge of the log. */
+    @Test
+    void aSnapshotBeyondTheEndOfTheLogReplacesIt() throws IOException {
+        try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
+            cluster.get(1).commit("a");
+            Path earlier = folder.resolve("earlier");
+            Damage.copy(cluster.disk(1), earlier);
+            cluster.get(1).commit("b");
+            cluster.stop(1);
+            for (Path file : Damage.files(earlier, "log_.*|committed.*")) {
+                Files.copy(earlier.resolve(file), cluster.disk(1).resolve(file), StandardCopyOption.REPLACE_EXISTING);
+            }
+            cluster.startAll().awaitLogs().get(1).commit("c");
+            cluster.crash(1);
+            assertThat(cluster.startAll().awaitLogs().get(1).state.texts()).containsExactly("a", "b", "c");
+        }
+    }
+
     @Test
     void aDamagedLogIsNamedAndTheNodeStaysDown() throws IOException {
         try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
@@ -123,15 +142,14 @@ class SnapshotTest {
     }
 
     @Test
-    void withoutAnyGoodSnapshotTheNodeSaysSoAndStaysDown() throws IOException {
+    void aCompleteLogReplacesTheOnlySnapshot() throws IOException {
         try (Cluster cluster = new Cluster(folder, 1).startAll().awaitLogs()) {
             cluster.get(1).commit("a");
             cluster.stop(1);
             Files.write(snapshots(cluster, 1).get(0), new byte[] {1, 2, 3});
             Member member = cluster.start(1);
-            until("it is down", () -> member.node.status().reason().contains("cannot be used"));
-            assertThat(member.node.status().state()).isEqualTo("down");
-            assertThat(member.log).isNull();
+            cluster.awaitLogs();
+            assertThat(member.state.texts()).containsExactly("a");
         }
     }
 

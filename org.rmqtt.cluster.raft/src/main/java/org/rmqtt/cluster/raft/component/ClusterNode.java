@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
@@ -21,6 +22,7 @@ import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.component.ServerState.CatchingUp;
 import org.rmqtt.cluster.raft.component.ServerState.Closed;
+import org.rmqtt.cluster.raft.component.ServerState.Damaged;
 import org.rmqtt.cluster.raft.component.ServerState.HandingOver;
 import org.rmqtt.cluster.raft.component.ServerState.Loaded;
 import org.rmqtt.cluster.raft.component.ServerState.Running;
@@ -28,6 +30,7 @@ import org.rmqtt.cluster.raft.component.ServerState.Serving;
 import org.rmqtt.cluster.raft.component.ServerState.Stopped;
 import org.rmqtt.cluster.raft.component.ServerState.Unloaded;
 import org.rmqtt.cluster.raft.discovery.Discovery;
+import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.formation.Greeting;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.formation.IdentityFile;
@@ -119,7 +122,14 @@ public final class ClusterNode implements AutoCloseable {
         membership = new Membership(() -> this.settings, this::server);
         health = new HealthWatch(() -> this.settings.health(), exit);
         requests = new OperatorRequests(
-                data, () -> new OperatorRequests.View(this.settings, identity(), server()), this::change, machine);
+                data,
+                () -> new OperatorRequests.View(
+                        this.settings,
+                        identity(),
+                        server(),
+                        state instanceof Damaged damaged ? damaged.repair() : null),
+                this::change,
+                machine);
         main.scheduleWithFixedDelay(this::guardedStep, 0, STEP_MILLIS, TimeUnit.MILLISECONDS);
     }
 
@@ -184,7 +194,7 @@ public final class ClusterNode implements AutoCloseable {
 
     private void step() throws IOException {
         if (state instanceof Unloaded) {
-            transition(new Stopped(new IdentityFile(settings.storage()).load(settings.nodeId())));
+            load();
         }
         // new security settings wait for the restart of the server
         if (!(state instanceof Running current)
@@ -201,6 +211,8 @@ public final class ClusterNode implements AutoCloseable {
         }
         if (state instanceof Running running) {
             step(running);
+        } else if (state instanceof Damaged damaged) {
+            repair(damaged);
         } else if (identity().cluster() == null) {
             form();
         } else {
@@ -208,6 +220,35 @@ public final class ClusterNode implements AutoCloseable {
             if (standing.isPresent()) {
                 begin(standing.get());
             }
+        }
+    }
+
+    private void load() throws IOException {
+        IdentityFile file = new IdentityFile(settings.storage());
+        try {
+            transition(new Stopped(file.load(settings.nodeId())));
+        } catch (DamagedStorageException e) {
+            onDamage(Identity.fresh(settings.nodeId()).in(file.clusters().get(0), Map.of()), e);
+        }
+    }
+
+    private void onDamage(Identity identity, DamagedStorageException damage) {
+        StorageRepair repair = new StorageRepair(damage.getMessage(), settings);
+        transition(new Damaged(identity, repair));
+        turn.release();
+        // no failure yet: health.exit_on_node_unavailable would end each attempt to repair
+        trouble = new Trouble(repair.status(), false);
+        LOG.warn("{}", repair.status());
+    }
+
+    private void repair(Damaged damaged) throws IOException {
+        StorageRepair repair = damaged.repair();
+        Optional<Identity> successor = repair.step(damaged.identity(), settings, network.network());
+        if (successor.isPresent()) {
+            LOG.info("Repairing the Raft storage: the other nodes have a quorum; rejoining with an empty Raft log");
+            enter(successor.get());
+        } else if (repair.isBlocked() && !repair.status().equals(trouble.text())) {
+            throw new IOException(repair.status());
         }
     }
 
@@ -296,7 +337,7 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private void enter(Identity found) throws IOException {
-        GroupFolder.putOthersAside(settings.storage(), null);
+        GroupFolder.create(settings.storage(), found);
         become(found);
         LOG.info(
                 "Node {} belongs to cluster {}{}",
@@ -320,7 +361,10 @@ public final class ClusterNode implements AutoCloseable {
             unregister();
         }
         closeServer();
-        work.run();
+        RatisLoader.call(() -> {
+            work.run();
+            return null;
+        });
         if (sameLog) {
             replica.continueAs(other.cluster());
         }
@@ -340,15 +384,27 @@ public final class ClusterNode implements AutoCloseable {
                 LOG.info(
                         "This node was removed from cluster {} and is listed again; rejoining with an empty Raft log",
                         identity().cluster());
-                become(Identity.fresh(identity().nodeId()));
+                enter(Identity.fresh(identity().nodeId())
+                        .in(identity().cluster(), identity().founders()));
             }
         }
     }
 
     private void start() throws IOException {
         Identity identity = identity();
-        RaftNode server = RatisLoader.call(() -> new RaftNode(
-                settings, identity, replica, () -> settings.snapshots().compression(), snapshots));
+        RaftNode server;
+        try {
+            server = RatisLoader.call(() -> new RaftNode(
+                    settings,
+                    identity,
+                    gate.reportedCommit(identity),
+                    replica,
+                    () -> settings.snapshots().compression(),
+                    snapshots));
+        } catch (DamagedStorageException e) {
+            onDamage(identity, e);
+            return;
+        }
         if (state instanceof Closed) {
             server.close();
             return;
@@ -486,7 +542,7 @@ public final class ClusterNode implements AutoCloseable {
     private Map<String, Function<PeerNetwork.Question, CompletionStage<byte[]>>> answerers() {
         return Map.of(
                 Greeting.SUBJECT,
-                question -> CompletableFuture.completedFuture(greeting()),
+                question -> CompletableFuture.completedFuture(greeting(question.bytes())),
                 Change.SUBJECT,
                 question -> CompletableFuture.completedFuture(membership.answer(question)),
                 Membership.RESIGN,
@@ -506,7 +562,7 @@ public final class ClusterNode implements AutoCloseable {
         return current == null ? new byte[0] : current.answer(question.bytes());
     }
 
-    private byte[] greeting() {
+    private byte[] greeting(byte[] question) {
         Identity now = identity();
         if (now == null) {
             throw new IllegalStateException("the node is still starting");
@@ -519,8 +575,20 @@ public final class ClusterNode implements AutoCloseable {
                         now,
                         settings.membership().peers().toString(),
                         Math.max(replica.level(), replica.lowestLevel()),
-                        members)
+                        members,
+                        reportedCommit(current, question))
                 .toBytes();
+    }
+
+    /** An empty question only probes the link. */
+    private static OptionalLong reportedCommit(RaftNode server, byte[] question) {
+        if (server == null || question.length == 0) {
+            return OptionalLong.empty();
+        }
+        Greeting asker = Greeting.of(question);
+        return asker.committed().isPresent()
+                ? OptionalLong.of(server.committed(asker.identity().peerId()))
+                : OptionalLong.empty();
     }
 
     // ---- settings
@@ -540,7 +608,7 @@ public final class ClusterNode implements AutoCloseable {
                         "Raft storage.dir changed from {} to {}; this node rejoins the cluster from the new directory",
                         before.storage(),
                         wanted.storage());
-                if (state instanceof Stopped) {
+                if (state instanceof Stopped || state instanceof Damaged) {
                     unload();
                 }
             }

@@ -1,6 +1,8 @@
 package org.rmqtt.cluster.raft.component;
 
+import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,15 +20,18 @@ final class Greetings {
     private final Map<Long, String> missing = new ConcurrentSkipListMap<>();
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicInteger unlisted = new AtomicInteger();
+    private final Identity asker;
     private final long end;
 
-    private Greetings(long end) {
+    private Greetings(Identity asker, long end) {
+        this.asker = asker;
         this.end = end;
     }
 
     static Greetings ask(Identity own, RaftSettings settings, PeerNetwork network, long nanos) {
-        Greetings round = new Greetings(System.nanoTime() + nanos);
-        byte[] greeting = new Greeting(own, settings.membership().peers().toString(), 0).toBytes();
+        Greetings round = new Greetings(own, System.nanoTime() + nanos);
+        byte[] greeting = new Greeting(own, settings.membership().peers().toString(), 0, List.of(), OptionalLong.of(-1))
+                .toBytes();
         for (long other : settings.membership().peers().addresses().keySet()) {
             if (other != settings.nodeId()) {
                 round.open.incrementAndGet();
@@ -57,6 +62,16 @@ final class Greetings {
 
     Map<Long, Greeting> answers() {
         return Map.copyOf(answers);
+    }
+
+    /** The highest commit index that a node remembers of a peer; -1 if none does, or if this round was for another peer. */
+    long reportedCommit(Identity peer) {
+        return answers.values().stream()
+                .filter(answer -> peer.equals(asker)
+                        && peer.cluster().equals(answer.identity().cluster()))
+                .mapToLong(answer -> answer.committed().orElse(-1))
+                .max()
+                .orElse(-1);
     }
 
     /** Whether all others say that they do not list this node. */

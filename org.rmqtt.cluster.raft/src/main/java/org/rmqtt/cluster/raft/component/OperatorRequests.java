@@ -16,6 +16,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.api.cluster.StateMachine;
@@ -61,8 +62,9 @@ final class OperatorRequests {
      *
      * @param identity null before it is loaded
      * @param server null while there is none
+     * @param repair null unless the storage is damaged
      */
-    record View(RaftSettings settings, Identity identity, RaftNode server) {}
+    record View(RaftSettings settings, Identity identity, RaftNode server, StorageRepair repair) {}
 
     /** Makes the folder of a cluster. */
     interface Work {
@@ -154,7 +156,7 @@ final class OperatorRequests {
     private Optional<String> carryOut() throws IOException {
         return switch (open.verb()) {
             case "backup" -> backup(Path.of(open.argument()));
-            case "recover" -> Optional.of(recover());
+            case "recover" -> view.get().repair() == null ? Optional.of(recover()) : salvage(view.get());
             case "restore" -> restore(Path.of(open.argument()));
             default -> throw new IllegalStateException("this release does not support the command " + open.verb());
         };
@@ -194,14 +196,34 @@ final class OperatorRequests {
                 .orElseThrow(() -> new IllegalStateException(
                         "the Raft log in storage.dir has never listed this node as a member of the cluster"));
         TermIndex last = server.lastEntry();
-        UUID fresh = UUID.randomUUID();
+        Identity sole = soleMember(identity);
+        changer.change(sole, true, () -> GroupFolder.copy(storage, identity.cluster(), sole, self, last));
+        return recovered(sole, "all the data from its disk");
+    }
+
+    /** Recovers from damaged storage, once it is clear that no leader can repair it. */
+    private Optional<String> salvage(View node) throws IOException {
+        if (!node.repair().isBlocked()) {
+            return Optional.empty();
+        }
+        Identity sole = soleMember(node.identity());
+        String address = node.settings().raftAddress(sole.cluster(), sole.nodeId());
+        AtomicLong last = new AtomicLong();
         changer.change(
-                identity.in(fresh, Map.of(identity.nodeId(), identity.diskId())),
-                true,
-                () -> GroupFolder.copy(storage, identity.cluster(), fresh, self, last));
-        return "node " + identity.nodeId() + " is now the only member of cluster " + fresh
-                + ", with all the data from its disk; empty"
-                + " storage.dir on the other nodes before you start them, so that they rejoin";
+                sole,
+                false,
+                () -> last.set(GroupFolder.salvage(
+                        node.settings().storage(), node.identity().cluster(), sole, address)));
+        return Optional.of(recovered(sole, "its damaged Raft log up to entry " + last));
+    }
+
+    private static Identity soleMember(Identity identity) {
+        return identity.in(UUID.randomUUID(), Map.of(identity.nodeId(), identity.diskId()));
+    }
+
+    private static String recovered(Identity sole, String data) {
+        return "node " + sole.nodeId() + " is now the only member of cluster " + sole.cluster() + ", with " + data
+                + "; empty storage.dir on the other nodes before you start them, so that they rejoin";
     }
 
     private Optional<String> restore(Path backup) throws IOException {
@@ -216,12 +238,9 @@ final class OperatorRequests {
                     + ", which has other members; stop all nodes, empty their storage.dir, and start only this node");
         }
         Set<Long> others = new TreeSet<>();
-        UUID fresh = UUID.randomUUID();
-        changer.change(
-                identity.in(fresh, Map.of(identity.nodeId(), identity.diskId())),
-                false,
-                () -> others.addAll(GroupFolder.seed(storage, fresh, backup, machine, identity.nodeId())));
-        return Optional.of("node " + identity.nodeId() + " is now the only member of cluster " + fresh
+        Identity sole = soleMember(identity);
+        changer.change(sole, false, () -> others.addAll(GroupFolder.seed(storage, sole, backup, machine)));
+        return Optional.of("node " + identity.nodeId() + " is now the only member of cluster " + sole.cluster()
                 + ", restored from " + backup + "; start the other nodes with an empty storage.dir, so that they rejoin"
                 + (others.isEmpty() ? "" : ". They need their previous ids: " + others));
     }

@@ -12,7 +12,7 @@ import org.rmqtt.cluster.raft.server.RaftNode;
  * Unloaded -> Stopped -> CatchingUp -> Serving -> HandingOver -> Stopped
  * </pre>
  *
- * A server that fails goes to {@link Stopped} from any state.
+ * A server that fails goes to {@link Stopped} from any state. A node whose storage fails the check is {@link Damaged} until it has another log.
  */
 sealed interface ServerState {
     /** The identity has not been read from the storage directory. */
@@ -25,6 +25,9 @@ sealed interface ServerState {
 
     /** No server runs. If the identity has no cluster, the node is forming or discovering one. */
     record Stopped(Identity identity) implements Loaded {}
+
+    /** The storage has lost data, so no server may run with this identity. */
+    record Damaged(Identity identity, StorageRepair repair) implements Loaded {}
 
     /** A server runs. */
     sealed interface Running extends Loaded {

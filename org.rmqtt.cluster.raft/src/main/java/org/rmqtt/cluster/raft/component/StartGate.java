@@ -21,6 +21,12 @@ final class StartGate {
     private Greetings round;
     private boolean expelled;
     private boolean isUnconfirmed;
+    private Greetings lastRound;
+
+    /** The highest commit index that the other nodes remembered of a peer when they were last asked, or -1. */
+    long reportedCommit(Identity own) {
+        return lastRound == null ? -1 : lastRound.reportedCommit(own);
+    }
 
     /** The server that ran last was none of a member: others may not even talk to this node any more. */
     void expelled() {
@@ -53,6 +59,7 @@ final class StartGate {
                         + ". Stop all nodes, upgrade them, and start them again; their data is migrated");
             }
         }
+        lastRound = finished;
         Standing standing =
                 own.isFounder() && settings.discovery() == null ? Standing.of(own, answers) : Standing.MEMBER;
         if (standing == Standing.UNKNOWN && (expelled || listedNowhere)) {

@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
@@ -14,6 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 import org.rmqtt.api.cluster.Peers;
+import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.server.RaftNode;
 import org.rmqtt.cluster.raft.settings.DiscoverySettings;
@@ -51,7 +53,17 @@ public final class Discovery implements AutoCloseable {
     public Discovery(Path storage, Identity identity, ThreadFactory threads) throws IOException {
         this.storage = storage;
         this.threads = threads;
-        store(DiscoveryFile.load(storage).orElse(new DiscoveryFile(Bootstrap.newBallot(identity), List.of())));
+        Optional<DiscoveryFile> stored = Optional.empty();
+        try {
+            stored = DiscoveryFile.load(storage);
+        } catch (DamagedStorageException e) {
+            // the ballot matters only until the cluster is formed
+            if (identity.cluster() == null) {
+                throw e;
+            }
+            LOG.warn("Replacing the corrupt discovery file in {}; discovery.seeds locates the other nodes", storage);
+        }
+        store(stored.orElse(new DiscoveryFile(Bootstrap.newBallot(identity), List.of())));
     }
 
     /** Why the Raft server must not start yet; empty if it may. */

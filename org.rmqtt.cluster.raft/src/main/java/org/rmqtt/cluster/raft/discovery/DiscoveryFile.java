@@ -1,11 +1,14 @@
 package org.rmqtt.cluster.raft.discovery;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.disk.Disk;
 
 /**
@@ -22,11 +25,11 @@ record DiscoveryFile(String ballot, List<String> addresses) {
         if (!Files.exists(file)) {
             return Optional.empty();
         }
-        List<String> lines = Files.readAllLines(file);
+        List<String> lines = new String(Files.readAllBytes(file), UTF_8).lines().toList();
         if (lines.isEmpty()
                 || !lines.get(0).matches("\\d+-\\w+/[\\w-]+")
                 || !lines.stream().skip(1).allMatch(line -> line.matches("\\S+:\\d{1,5}"))) {
-            throw new IOException(file + " is corrupt; delete it if the cluster has been formed");
+            throw new DamagedStorageException(file + " is corrupt; delete it if the cluster has been formed");
         }
         return Optional.of(new DiscoveryFile(lines.get(0), lines.subList(1, lines.size())));
     }

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -26,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>has so many entries behind it that one of them belongs to a later sync; or any at all, if there is no mark, as in
  *       logs of a release that wrote none.
  * </ul>
+ *
+ * <p>A gap between segments is damage too. So is a log that ends before the mark, unless a snapshot from the leader has replaced it.
  */
 public final class LogCheck {
     /** Ratis syncs after so many entries at the latest. */
@@ -40,6 +43,16 @@ public final class LogCheck {
     private final Disk disk;
     private final long committed;
 
+    /**
+     * The range of a log.
+     *
+     * @param needed the entry that a snapshot must reach; -1 if the log has everything
+     * @param lastIndex the last entry, or -1
+     * @param lastTerm its term, or 0
+     * @param committed the commit mark
+     */
+    public record Extent(long needed, long lastIndex, long lastTerm, long committed) {}
+
     private LogCheck(Path group, Disk disk) throws IOException {
         this.group = group;
         this.disk = disk;
@@ -49,14 +62,13 @@ public final class LogCheck {
     /**
      * Looks at the log in the folder of a group and cuts off what was torn.
      *
-     * @return the entry that a snapshot must reach, since the log has only what is after it; -1 if it has everything
-     * @throws IOException if the log is damaged; the message names the file
+     * @throws DamagedStorageException if the log is damaged; the message names the file
      */
-    public static long run(Path group) throws IOException {
+    public static Extent run(Path group) throws IOException {
         return run(group, Disk.REAL);
     }
 
-    static long run(Path group, Disk disk) throws IOException {
+    static Extent run(Path group, Disk disk) throws IOException {
         return new LogCheck(group, disk).run();
     }
 
@@ -64,7 +76,7 @@ public final class LogCheck {
     private record Place(Path file, long first, long last) {
         static Place of(Path file) {
             Matcher name = NAME.matcher(file.getFileName().toString());
-            if (!name.matches() || file.toFile().length() == 0) {
+            if (!name.matches() || (name.group(1) == null && file.toFile().length() == 0)) {
                 return null; // Ratis deletes an open one that is empty
             }
             return name.group(1) == null
@@ -77,7 +89,7 @@ public final class LogCheck {
         }
     }
 
-    private long run() throws IOException {
+    private static List<Place> segments(Path group) throws IOException {
         List<Place> segments = new ArrayList<>();
         for (Path file : Folders.list(group.resolve("current"))) {
             Place place = Place.of(file);
@@ -86,35 +98,81 @@ public final class LogCheck {
             }
         }
         segments.sort(Comparator.comparingLong(Place::first));
-        for (int i = 0; i < segments.size(); i++) {
-            Place place = segments.get(i);
-            if (place.last != OPEN) {
-                requireWhole(place, place.last);
-            } else if (i == segments.size() - 1) {
-                open(place);
-            } else {
-                close(place, segments.get(i + 1).first - 1);
-            }
-        }
-        return segments.isEmpty() ? Math.max(committed, -1) : segments.get(0).first - 1;
+        return segments;
     }
 
-    private static void requireWhole(Place place, long last) throws IOException {
-        RatisSegment segment = place.read();
+    private Extent run() throws IOException {
+        if (CommitMark.isLost(group)) {
+            throw new DamagedStorageException("the commit mark in " + group + " and its copy are missing or corrupt");
+        }
+        List<Place> segments = segments(group);
+        long first = segments.isEmpty() ? 0 : segments.get(0).first;
+        long next = first;
+        long lastTerm = 0;
+        for (int i = 0; i < segments.size(); i++) {
+            Place place = segments.get(i);
+            if (place.first != next) {
+                throw new DamagedStorageException("log segment " + place.file
+                        + " does not follow the previous segment, which ends at log entry " + (next - 1));
+            }
+            RatisSegment segment = place.read();
+            if (place.last != OPEN) {
+                requireWhole(place, segment, place.last);
+            } else if (i == segments.size() - 1) {
+                open(place, segment);
+            } else {
+                close(place, segment, segments.get(i + 1).first - 1);
+            }
+            next = place.last == OPEN ? segment.next() : place.last + 1;
+            lastTerm = Math.max(lastTerm, segment.lastTerm());
+        }
+        // Only a snapshot from the leader is beyond the mark. One at the mark is this node's own, and does not explain
+        // a short log.
+        return new Extent(next <= committed ? committed + 1 : first - 1, next - 1, lastTerm, committed);
+    }
+
+    /**
+     * Copies the intact entries that follow a snapshot without a gap to the directory of another group.
+     *
+     * @return the last entry that the snapshot and the copied log have
+     */
+    public static TermIndex salvage(Path group, Path target, TermIndex snapshot) throws IOException {
+        TermIndex last = snapshot;
+        for (Place place : segments(group)) {
+            RatisSegment segment = place.read();
+            long wanted = last.getIndex() + 1;
+            boolean follows = last.equals(snapshot) ? place.first <= wanted : place.first == wanted;
+            if (follows && segment.next() > wanted) {
+                last = TermIndex.valueOf(segment.lastTerm(), segment.next() - 1);
+                Path file = target.resolve("current/log_" + place.first + "-" + last.getIndex());
+                Disk.REAL.force(Files.write(file, segment.bytes(0, segment.wholeEnd())));
+            }
+        }
+        return last;
+    }
+
+    /** Deletes all segments, the oldest first, so that an interruption leaves no gap. */
+    public static void purge(Path group) throws IOException {
+        for (Place place : segments(group)) {
+            Files.delete(place.file);
+        }
+        Disk.REAL.force(group.resolve("current"));
+    }
+
+    private static void requireWhole(Place place, RatisSegment segment, long last) throws IOException {
         if (segment.next() <= last) {
             throw damaged(place, segment);
         }
     }
 
     /** Ratis closes a segment by giving it another name, and does not sync that before it begins the next one. */
-    private void close(Place place, long last) throws IOException {
-        requireWhole(place, last);
+    private void close(Place place, RatisSegment segment, long last) throws IOException {
+        requireWhole(place, segment, last);
         disk.move(place.file, place.file.resolveSibling("log_" + place.first + "-" + last));
         disk.force(group.resolve("current"));
     }
 
-    private void open(Place place) throws IOException {
-        RatisSegment segment = place.read();
+    private void open(Place place, RatisSegment segment) throws IOException {
         int used = segment.usedEnd();
         if (used > segment.wholeEnd()) {
             long behind = segment.lastBehindTheGap();
@@ -123,19 +181,14 @@ public final class LogCheck {
                 throw damaged(place, segment);
             }
             cut(place.file, segment, used);
-        } else if (segment.next() <= committed) {
-            LOG.warn(
-                    "Raft log entries {} to {} were persisted but are missing; check whether the disk has a volatile write cache that loses data on power failure",
-                    segment.next(),
-                    committed);
         }
         // what a killed process has written but not synced counts as stored from now on
         disk.force(place.file);
     }
 
     private static IOException damaged(Place place, RatisSegment segment) {
-        return new IOException("log segment " + place.file + " is corrupt at log entry " + segment.next() + ", byte "
-                + segment.wholeEnd() + "; " + Advice.JOIN_ANEW);
+        return new DamagedStorageException("log segment " + place.file + " is corrupt at log entry " + segment.next()
+                + ", byte " + segment.wholeEnd());
     }
 
     private void cut(Path file, RatisSegment segment, int used) throws IOException {

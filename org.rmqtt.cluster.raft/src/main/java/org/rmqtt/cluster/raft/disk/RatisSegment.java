@@ -57,6 +57,11 @@ final class RatisSegment {
         return next;
     }
 
+    /** The term of the last of them; 0 if there is none. */
+    long lastTerm() {
+        return term;
+    }
+
     /** Where the bytes end that are no zeros; not behind {@link #wholeEnd} if there is nothing but whole entries. */
     int usedEnd() {
         int end = bytes.length;

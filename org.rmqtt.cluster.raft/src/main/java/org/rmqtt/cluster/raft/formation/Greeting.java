@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.UUID;
 
@@ -18,8 +19,10 @@ import java.util.UUID;
  * @param peers the list of its configuration, in the order of ids
  * @param level the level of its state, or the higher one to which it is going to raise it; 0 if it does not say
  * @param members the Raft peer ids of the voting members if it leads, else an empty list
+ * @param committed the highest commit index that the recipient is known to have reported, or -1. An answer has it only if the question
+ *     has it, because earlier releases would misread it
  */
-public record Greeting(Identity identity, String peers, int level, List<String> members) {
+public record Greeting(Identity identity, String peers, int level, List<String> members, OptionalLong committed) {
     /** The subject of the question. */
     public static final String SUBJECT = "raft.hello";
 
@@ -32,7 +35,7 @@ public record Greeting(Identity identity, String peers, int level, List<String> 
 
     /** That of a node that does not lead. */
     public Greeting(Identity identity, String peers, int level) {
-        this(identity, peers, level, List.of());
+        this(identity, peers, level, List.of(), OptionalLong.empty());
     }
 
     /** As bytes. */
@@ -50,8 +53,11 @@ public record Greeting(Identity identity, String peers, int level, List<String> 
             }
             out.writeUTF(peers);
             out.writeInt(level);
-            if (!members.isEmpty()) {
+            if (!members.isEmpty() || committed.isPresent()) {
                 out.writeUTF(String.join(" ", members));
+            }
+            if (committed.isPresent()) {
+                out.writeLong(committed.getAsLong());
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -81,8 +87,10 @@ public record Greeting(Identity identity, String peers, int level, List<String> 
             Identity identity = new Identity(node, disk, cluster.isEmpty() ? null : UUID.fromString(cluster), founders);
             String list = in.readUTF();
             int level = in.available() > 0 ? in.readInt() : 0;
-            List<String> members = in.available() > 0 ? List.of(in.readUTF().split(" ")) : List.of();
-            return new Greeting(identity, list, level, members);
+            String members = in.available() > 0 ? in.readUTF() : "";
+            OptionalLong committed = in.available() > 0 ? OptionalLong.of(in.readLong()) : OptionalLong.empty();
+            return new Greeting(
+                    identity, list, level, members.isEmpty() ? List.of() : List.of(members.split(" ")), committed);
         } catch (IOException e) {
             throw new IllegalArgumentException("invalid handshake", e);
         }

@@ -1,7 +1,5 @@
 package org.rmqtt.cluster.raft.server;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -15,8 +13,15 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.rmqtt.api.cluster.StateMachine;
+import org.rmqtt.api.config.Directories;
+import org.rmqtt.cluster.raft.disk.CommitMark;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.disk.Folders;
+import org.rmqtt.cluster.raft.disk.LogCheck;
+import org.rmqtt.cluster.raft.disk.MetadataCheck;
+import org.rmqtt.cluster.raft.formation.Identity;
+import org.rmqtt.cluster.raft.formation.IdentityFile;
+import org.rmqtt.cluster.raft.snapshot.SnapshotCheck;
 import org.rmqtt.cluster.raft.snapshot.SnapshotFile;
 import org.rmqtt.launcher.file.OwnerOnly;
 import org.slf4j.Logger;
@@ -32,7 +37,7 @@ public final class GroupFolder {
     private GroupFolder() {}
 
     static Path logs(Path storage) {
-        return storage.resolve("log");
+        return IdentityFile.logs(storage);
     }
 
     /** Logs and snapshots contain the secrets of the cluster configuration. The storage directory may belong to another user. */
@@ -47,7 +52,8 @@ public final class GroupFolder {
      * @param self the only member
      * @param last the last entry in the log
      */
-    public static void copy(Path storage, UUID from, UUID to, RaftNode.Peer self, TermIndex last) throws IOException {
+    public static void copy(Path storage, UUID from, Identity to, RaftNode.Peer self, TermIndex last)
+            throws IOException {
         Path old = logs(storage).resolve(from.toString());
         Path made = begin(storage, to);
         try (Stream<Path> files = Files.walk(old)) {
@@ -61,41 +67,76 @@ public final class GroupFolder {
                 }
             }
         }
-        RaftPeer peer = RaftNode.peer(self.id(), self.address(), self.priority());
-        write(
-                made.resolve("current/raft-meta.conf"),
+        makeSoleMember(made, RaftNode.peer(self.id(), self.address(), self.priority()), last);
+        finish(storage, made, to);
+    }
+
+    /**
+     * Like {@link #copy}, for a damaged log: uses the newest intact snapshot, and the entries after it up to the first defect.
+     *
+     * @return the last entry that was salvaged
+     */
+    public static long salvage(Path storage, UUID from, Identity to, String address) throws IOException {
+        Path old = logs(storage).resolve(from.toString());
+        Path made = format(begin(storage, to));
+        TermIndex last = LogCheck.salvage(old, made, SnapshotCheck.salvage(old, made));
+        if (last.getIndex() < 0) {
+            Folders.delete(made);
+            throw new IllegalStateException("neither a snapshot nor the start of the log is intact in " + old
+                    + "; recover another node, or restore a backup");
+        }
+        MetadataCheck.writeVote(made, last.getTerm(), "");
+        makeSoleMember(made, RaftNode.peer(to.peerId(), address, 0), last);
+        finish(storage, made, to);
+        return last.getIndex();
+    }
+
+    private static void makeSoleMember(Path group, RaftPeer peer, TermIndex last) throws IOException {
+        MetadataCheck.writeConfiguration(
+                group,
                 LogEntryProto.newBuilder()
                         .setTerm(last.getTerm())
                         .setIndex(last.getIndex() + 1)
                         .setConfigurationEntry(
                                 RaftConfigurationProto.newBuilder().addPeers(peer.getRaftPeerProto()))
-                        .build()
-                        .toByteArray());
-        finish(storage, made, to);
+                        .build());
+    }
+
+    /** Moves all logs aside, and creates an empty one. It exists before the identity names it, so a missing log is always damage. */
+    public static void create(Path storage, Identity identity) throws IOException {
+        Path made = format(begin(storage, identity));
+        putOthersAside(storage, null);
+        finish(storage, made, identity);
+    }
+
+    private static Path format(Path group) throws IOException {
+        Files.createDirectories(group.resolve("current"));
+        Files.createDirectories(group.resolve("sm"));
+        CommitMark.raise(group, -1);
+        MetadataCheck.writeVote(group, 0, "");
+        return group;
     }
 
     /** Makes the folder of a cluster that begins with the state of a backup; returns the other nodes whose data it refers to. */
-    public static Set<Long> seed(Path storage, UUID cluster, Path backup, StateMachine machine, long nodeId)
+    public static Set<Long> seed(Path storage, Identity identity, Path backup, StateMachine machine)
             throws IOException {
-        Path made = begin(storage, cluster);
-        Files.createDirectories(made.resolve("current"));
-        Files.createDirectories(made.resolve("sm"));
-        // what Ratis writes for a server that has not voted; without it it would empty the folder
-        write(made.resolve("current/raft-meta"), "term=0\nvotedFor=\n".getBytes(UTF_8));
-        Set<Long> others = SnapshotFile.convertBackup(backup, made.resolve("sm/snapshot.0_0"), machine, nodeId);
-        finish(storage, made, cluster);
+        Path made = format(begin(storage, identity));
+        Set<Long> others =
+                SnapshotFile.convertBackup(backup, made.resolve("sm/snapshot.0_0"), machine, identity.nodeId());
+        finish(storage, made, identity);
         return others;
     }
 
-    private static Path begin(Path storage, UUID cluster) throws IOException {
-        Path made = storage.resolve(cluster + ".new");
+    private static Path begin(Path storage, Identity identity) throws IOException {
+        Path made = storage.resolve("log.new");
         Folders.delete(made);
         return OwnerOnly.createDirectory(made);
     }
 
-    private static void finish(Path storage, Path made, UUID cluster) throws IOException {
-        Files.createDirectories(logs(storage));
-        Files.move(made, logs(storage).resolve(cluster.toString()));
+    private static void finish(Path storage, Path made, Identity identity) throws IOException {
+        IdentityFile.storeCopy(made, identity);
+        Directories.createDurably(logs(storage));
+        Files.move(made, logs(storage).resolve(identity.clusterText()));
         Disk.REAL.force(logs(storage));
     }
 
@@ -115,14 +156,9 @@ public final class GroupFolder {
                     Folders.delete(aside);
                     OwnerOnly.createDirectory(aside.getParent());
                     Files.move(folder, aside);
-                    LOG.warn("Moved the Raft log of a cluster that this node no longer belongs to aside to {}", aside);
+                    LOG.warn("Moved a Raft log that this node no longer uses aside to {}", aside);
                 }
             }
         }
-    }
-
-    private static void write(Path file, byte[] bytes) throws IOException {
-        Files.write(file, bytes);
-        Disk.REAL.force(file);
     }
 }

@@ -68,6 +68,11 @@ final class LogStateMachine extends BaseStateMachine {
         super.initialize(server, group, storage);
         store.init(storage);
         mark = new CommitMark(storage.getStorageDir().getRoot().toPath());
+        load(group, needed);
+    }
+
+    /** Loads the newest snapshot, unless the state in memory is ahead of it: that state must never go back. */
+    private void load(RaftGroupId group, long least) throws IOException {
         if (replica.continues(group.getUuid(), store.latestIndex())) {
             TermIndex snapshot = store.getLatestSnapshot() == null
                     ? null
@@ -77,8 +82,10 @@ final class LogStateMachine extends BaseStateMachine {
                     "Raft state machine resumes after log entry {}",
                     replica.last().getIndex());
         } else {
-            restore(group, needed);
+            restore(group, least);
         }
+        // reveals the loss of a snapshot from the leader; its last entry was never in this log
+        mark.applied(store.latestIndex() - 1);
         captured = store.latestIndex();
         getLifeCycle().startAndTransition(() -> {});
     }
@@ -117,9 +124,7 @@ final class LogStateMachine extends BaseStateMachine {
     @Override
     public void reinitialize() throws IOException {
         store.reload();
-        restore(getGroupId(), -1);
-        captured = store.latestIndex();
-        getLifeCycle().startAndTransition(() -> {});
+        load(getGroupId(), -1);
     }
 
     // ---- apply

@@ -5,7 +5,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.UnknownHostException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -48,6 +47,7 @@ import org.apache.ratis.util.JavaUtils;
 import org.apache.ratis.util.LifeCycle;
 import org.rmqtt.api.cluster.Peers;
 import org.rmqtt.api.config.Directories;
+import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.rmqtt.cluster.raft.snapshot.Compression;
@@ -80,11 +80,14 @@ public final class RaftNode implements AutoCloseable {
     /**
      * Builds and starts a server, on the disk's own cluster.
      *
+     * @param reported the highest commit index that this peer is known to have reported to another one, or -1
+     * @throws DamagedStorageException if this peer must not vote again
      * @throws IOException if its port is taken, its files cannot be read, or anything else; the message says which
      */
     public RaftNode(
             RaftSettings settings,
             Identity identity,
+            long reported,
             Replica replica,
             Supplier<String> compression,
             ExecutorService writer)
@@ -102,16 +105,15 @@ public final class RaftNode implements AutoCloseable {
                 replica,
                 () -> Compression.valueOf(compression.get().toUpperCase(Locale.ROOT)),
                 writer,
-                DiskCheck.run(folder.resolve(identity.clusterText())));
+                DiskCheck.run(folder.resolve(identity.clusterText()), identity.peerId(), reported));
         RaftProperties properties = RatisProperties.of(settings.raft(), folder);
-        boolean known = Files.isDirectory(folder.resolve(identity.clusterText()));
         server = RaftServer.newBuilder()
                 .setServerId(self)
                 .setGroup(RaftGroup.valueOf(group, identity.isFounder() ? founders(identity) : List.of()))
                 .setStateMachine(machine)
                 .setProperties(properties)
                 .setParameters(RatisProperties.parameters(settings.raft().security()))
-                .setOption(known ? RaftStorage.StartupOption.RECOVER : RaftStorage.StartupOption.FORMAT)
+                .setOption(RaftStorage.StartupOption.RECOVER)
                 .build();
         earlyElection = new EarlyElection(this, server);
         try {
@@ -477,8 +479,13 @@ public final class RaftNode implements AutoCloseable {
 
     /** The last index that a member is known to have committed, or -1. */
     long committed(Peer peer) {
+        return committed(peer.id());
+    }
+
+    /** The last index that the peer with an id is known to have committed, or -1. */
+    public long committed(String peerId) {
         return division.getCommitInfos().stream()
-                .filter(info -> info.getServer().getId().toStringUtf8().equals(peer.id()))
+                .filter(info -> info.getServer().getId().toStringUtf8().equals(peerId))
                 .mapToLong(CommitInfoProto::getCommitIndex)
                 .max()
                 .orElse(-1);

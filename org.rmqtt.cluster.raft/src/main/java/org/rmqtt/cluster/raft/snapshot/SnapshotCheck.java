@@ -4,10 +4,12 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.rmqtt.cluster.raft.disk.Advice;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.rmqtt.cluster.raft.disk.DamagedStorageException;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.disk.Folders;
 import org.slf4j.Logger;
@@ -22,6 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotCheck {
     static final Pattern NAME = Pattern.compile("snapshot\\.(\\d+)_(\\d+)");
 
+    private static final TermIndex NONE = TermIndex.valueOf(0, -1);
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotCheck.class);
 
     private final Path group;
@@ -40,17 +43,40 @@ public final class SnapshotCheck {
      * Looks at the folder of a group that no server uses.
      *
      * @param needed the entry that a snapshot must reach, since the log has only what is after it; -1 if it has everything
-     * @throws IOException if there is no such snapshot
+     * @return the last entry of the newest intact snapshot; its index is -1 if there is none
+     * @throws DamagedStorageException if there is no such snapshot
      */
-    public static void run(Path group, long needed) throws IOException {
-        run(group, needed, Disk.REAL);
+    public static TermIndex run(Path group, long needed) throws IOException {
+        return run(group, needed, Disk.REAL);
     }
 
-    static void run(Path group, long needed, Disk disk) throws IOException {
-        new SnapshotCheck(group, needed, disk).run();
+    static TermIndex run(Path group, long needed, Disk disk) throws IOException {
+        return new SnapshotCheck(group, needed, disk).run();
     }
 
-    private void run() throws IOException {
+    /** Copies the newest intact snapshot to the directory of another group, and returns its last entry. */
+    public static TermIndex salvage(Path group, Path target) throws IOException {
+        SnapshotCheck check = new SnapshotCheck(group, -1, Disk.REAL);
+        check.quarantineCorrupt();
+        TermIndex newest = newest(check.folder);
+        if (newest.getIndex() >= 0) {
+            String name = "sm/snapshot." + newest.getTerm() + "_" + newest.getIndex();
+            SnapshotFile.copy(group.resolve(name), target.resolve(name));
+        }
+        return newest;
+    }
+
+    private void quarantineCorrupt() throws IOException {
+        for (Path file : Folders.list(folder)) {
+            if (lastEntry(file).getIndex() >= 0 && !SnapshotFile.isIntact(file)) {
+                LOG.error("Moving a corrupt Raft snapshot aside: {} does not match its checksum file", file);
+                disk.move(file, file.resolveSibling(file.getFileName() + ".corrupt"));
+            }
+        }
+    }
+
+    private TermIndex run() throws IOException {
+        quarantineCorrupt();
         List<Path> former = new ArrayList<>();
         for (Path each : Folders.list(group)) {
             if (each.getFileName().toString().startsWith("sm.tmp")) {
@@ -58,15 +84,15 @@ public final class SnapshotCheck {
             }
         }
         Collections.reverse(former);
-        if (newest(folder) < 0) {
+        if (newest(folder).getIndex() < 0) {
             takeFrom(former, 0);
         }
-        if (newest(folder) < needed) {
+        if (newest(folder).getIndex() < needed) {
             takeFrom(Folders.list(group.resolve("tmp")), needed);
         }
-        if (newest(folder) < needed) {
-            throw new IOException("the Raft log in " + group + " is missing the entries up to " + needed
-                    + ", and no snapshot covers them; " + Advice.JOIN_ANEW);
+        if (newest(folder).getIndex() < needed) {
+            throw new DamagedStorageException("the Raft log in " + group + " is missing the entries up to " + needed
+                    + ", and no snapshot covers them");
         }
         for (Path old : former) {
             Folders.delete(old);
@@ -74,20 +100,19 @@ public final class SnapshotCheck {
         for (Path left : Folders.list(group.resolve("tmp"))) {
             Folders.delete(left);
         }
+        return newest(folder);
     }
 
-    /** The index of the newest snapshot in a folder, or -1. */
-    private static long newest(Path folder) throws IOException {
-        long newest = -1;
-        for (Path file : Folders.list(folder)) {
-            newest = Math.max(newest, index(file));
-        }
-        return newest;
+    private static TermIndex newest(Path folder) throws IOException {
+        return Folders.list(folder).stream()
+                .map(SnapshotCheck::lastEntry)
+                .max(Comparator.comparingLong(TermIndex::getIndex))
+                .orElse(NONE);
     }
 
-    private static long index(Path file) {
+    private static TermIndex lastEntry(Path file) {
         Matcher name = NAME.matcher(file.getFileName().toString());
-        return name.matches() ? Long.parseLong(name.group(2)) : -1;
+        return name.matches() ? TermIndex.valueOf(Long.parseLong(name.group(1)), Long.parseLong(name.group(2))) : NONE;
     }
 
     /** Moves the snapshots of the first folder that has a good one which reaches far enough. */
@@ -95,7 +120,8 @@ public final class SnapshotCheck {
         for (Path from : folders) {
             boolean found = false;
             for (Path file : Folders.list(from)) {
-                if (index(file) >= least && SnapshotFile.moveIfWhole(disk, file, folder.resolve(file.getFileName()))) {
+                if (lastEntry(file).getIndex() >= least
+                        && SnapshotFile.moveIfWhole(disk, file, folder.resolve(file.getFileName()))) {
                     found = true;
                     LOG.warn(
                             "Restored Raft snapshot {}: the process exited while the snapshot was being replaced",

@@ -109,6 +109,19 @@ public final class SnapshotFile {
         disk.force(folder);
     }
 
+    /**
+     * Whether a snapshot matches its checksum file.
+     *
+     * @throws IOException if either cannot be read, which says nothing about their content
+     */
+    static boolean isIntact(Path file) throws IOException {
+        Path checksum = MD5FileUtil.getDigestFileForFile(file.toFile()).toPath();
+        return !Files.notExists(checksum)
+                && new String(Files.readAllBytes(checksum), UTF_8)
+                        .trim()
+                        .equals(MD5FileUtil.computeMd5ForFile(file.toFile()) + " *" + file.getFileName());
+    }
+
     static MD5Hash check(Path file) throws IOException {
         if (!Files.isReadable(file)) {
             throw new IOException(file + " does not exist or is not readable");

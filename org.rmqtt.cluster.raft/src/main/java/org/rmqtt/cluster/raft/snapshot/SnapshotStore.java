@@ -20,7 +20,6 @@ import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.util.MD5FileUtil;
 import org.rmqtt.api.cluster.NewerReleaseException;
 import org.rmqtt.api.cluster.StateMachine;
-import org.rmqtt.cluster.raft.disk.Advice;
 import org.rmqtt.cluster.raft.disk.Disk;
 import org.rmqtt.cluster.raft.disk.Folders;
 import org.slf4j.Logger;
@@ -126,7 +125,7 @@ public final class SnapshotStore implements StateMachineStorage {
             } catch (NewerReleaseException e) {
                 throw new IOException(
                         "snapshot " + file + " was left unchanged: " + e.getMessage() + "; start that release, or "
-                                + Advice.JOIN_ANEW,
+                                + "empty storage.dir if the other nodes have a quorum without this one",
                         e);
             } catch (IOException e) {
                 trouble = "snapshot " + file + " cannot be used: " + e.getMessage();
@@ -138,7 +137,7 @@ public final class SnapshotStore implements StateMachineStorage {
             }
         }
         if (trouble != null) {
-            throw new IOException(trouble + ", and there is no other snapshot; " + Advice.JOIN_ANEW);
+            throw new IOException(trouble + ", and there is no other snapshot");
         }
         latest = null;
         machine.reset();

@@ -124,6 +124,7 @@ class LogCheckTest {
             }
             Files.deleteIfExists(file);
             Files.delete(group.resolve("committed"));
+            Files.delete(group.resolve("committed.copy"));
         }
         assertThat(Folders.list(group.resolve("torn")))
                 .as("the copies that are kept")
@@ -157,9 +158,8 @@ class LogCheckTest {
             Files.write(file, bytes);
             assertThatThrownBy(() -> LogCheck.run(group))
                     .as("seed %d", seed)
-                    .isInstanceOf(IOException.class)
-                    .hasMessageContaining("log_inprogress_0 is corrupt at log entry " + damaged + ",")
-                    .hasMessageContaining("if the other nodes have a quorum without this one");
+                    .isInstanceOf(DamagedStorageException.class)
+                    .hasMessageContaining("log_inprogress_0 is corrupt at log entry " + damaged + ",");
             assertThat(Files.readAllBytes(file)).as("it stays as it is").isEqualTo(bytes);
         }
     }
@@ -198,7 +198,7 @@ class LogCheckTest {
         Path file = current.resolve("log_0-9");
         List<Integer> ends = write(file, 0, 10, new Random(3));
         write(current.resolve("log_inprogress_10"), 10, 2, new Random(4));
-        assertThat(LogCheck.run(group)).isEqualTo(-1);
+        assertThat(LogCheck.run(group).needed()).isEqualTo(-1);
         byte[] bytes = Files.readAllBytes(file);
         Files.write(file, Arrays.copyOf(bytes, ends.get(9)));
         assertThatThrownBy(() -> LogCheck.run(group)).hasMessageContaining("log_0-9 is corrupt at log entry 9,");
@@ -208,7 +208,9 @@ class LogCheckTest {
     void aSegmentWhoseNewNameWasNotSyncedIsClosed() throws IOException {
         write(current.resolve("log_inprogress_5"), 5, 3, new Random(3));
         write(current.resolve("log_inprogress_8"), 8, 2, new Random(4));
-        assertThat(LogCheck.run(group)).as("what a snapshot must reach").isEqualTo(4);
+        assertThat(LogCheck.run(group).needed())
+                .as("what a snapshot must reach")
+                .isEqualTo(4);
         assertThat(read(current.resolve("log_5-7"))).containsExactly(5L, 6L, 7L);
         assertThat(read(current.resolve("log_inprogress_8"))).containsExactly(8L, 9L);
     }

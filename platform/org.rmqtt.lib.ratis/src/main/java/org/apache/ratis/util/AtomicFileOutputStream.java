@@ -9,15 +9,20 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Set;
+import org.rmqtt.lib.ratis.VerifiedCopy;
 
 /**
  * Takes the place of Ratis' class of this name, by which term, vote and members are stored. That one exchanges the file also after a
  * write has failed, so that a full disk empties it; and it does not sync the folder, so that a power cut may take a vote back.
- * This one gathers the few bytes, and does all or nothing when it is closed.
+ * This one gathers the few bytes, and does all or nothing when it is closed. Those two files also get a {@link VerifiedCopy},
+ * which is written first and so is never the older one.
  */
 public final class AtomicFileOutputStream extends FilterOutputStream {
     /** How the name of a file ends that is not complete. */
     public static final String TMP_EXTENSION = ".tmp";
+
+    private static final Set<String> COPIED = Set.of("raft-meta", "raft-meta.conf");
 
     private final File target;
     private boolean isClosed;
@@ -39,6 +44,9 @@ public final class AtomicFileOutputStream extends FilterOutputStream {
             return;
         }
         isClosed = true;
+        if (COPIED.contains(target.getName())) {
+            VerifiedCopy.write(target.toPath(), ((ByteArrayOutputStream) out).toByteArray());
+        }
         File fresh = getTemporaryFile(target);
         try {
             try (FileOutputStream file = new FileOutputStream(fresh)) {

@@ -110,7 +110,7 @@ class ClusterTroubleIT {
         }
         nodes.launch(1);
         assertThat(nodes.node(1).awaitLine(line -> line.contains("Cluster is down on this node")))
-                .contains("log segment ", " is corrupt", "empty its storage.dir");
+                .contains("log segment ", " is corrupt", "rmqttd cluster recover");
         nodes.node(1).awaitLine(line -> line.contains("Banner RMQTT"));
         assertThat(nodes.node(1).isAlive()).isTrue();
     }

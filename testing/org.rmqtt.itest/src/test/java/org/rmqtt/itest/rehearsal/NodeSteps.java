@@ -24,7 +24,7 @@ final class NodeSteps {
         restart(stage, node, () -> {});
     }
 
-    private static void restart(Stage stage, Node node, Bystander.Procedure whileStopped) throws Exception {
+    static void restart(Stage stage, Node node, Bystander.Procedure whileStopped) throws Exception {
         stage.bystander().during(node, () -> {
             node.stop();
             whileStopped.run();

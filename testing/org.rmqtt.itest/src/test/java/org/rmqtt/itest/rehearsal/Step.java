@@ -48,6 +48,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("rotate-secret", 1, Deployment::isCluster, true, PluginSteps::rotateSecret),
             new Step("restart-node", 3, any -> true, true, NodeSteps::restartOne),
             new Step("restart-all", 1, Deployment::isCluster, true, NodeSteps::restartAll),
+            new Step("damage-raft-log", 1, Deployment::isCluster, true, RaftDamageStep::run),
             new Step("replace-disk", 1, Deployment::isCluster, true, NodeSteps::replaceDisk),
             new Step("grow-and-shrink", 1, Deployment::isCluster, true, NodeSteps::growAndShrink),
             new Step("grow-from-one", 0, each -> !each.isCluster(), true, GrowthStep::run),
