@@ -150,9 +150,8 @@ class PluginGuideIT {
                 .content()
                 .contains("<name>RMQTT", "<description>", "<url>", "<licenses>", "<developers>", "<scm")
                 .doesNotContain("<parent>", "${", "org.rmqtt.core", "netty");
-        List<String> suffixes = artifact.equals("rmqtt-bom")
-                ? List.of(".pom")
-                : List.of(".pom", ".jar", "-sources.jar");
+        List<String> suffixes =
+                artifact.equals("rmqtt-bom") ? List.of(".pom") : List.of(".pom", ".jar", "-sources.jar");
         for (String suffix : suffixes) {
             assertThat(List.of("", ".md5", ".sha1"))
                     .allSatisfy(checksum ->
