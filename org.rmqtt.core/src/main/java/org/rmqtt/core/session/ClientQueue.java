@@ -214,6 +214,9 @@ final class ClientQueue implements Iterable<Queued> {
             outbound.drop(near.take(), DropReason.QUEUE_FULL);
         } else if (far.reading != null && far.reading.dropped < far.reading.count) {
             far.reading.dropped++;
+        } else if (far.shelf.isEmpty()) {
+            // all messages of the pending read are dropped already
+            outbound.drop(far.late.take(), DropReason.QUEUE_FULL);
         } else if (far.reading == null && outbound.asksForDropped() && read()) {
             far.reading.dropped++;
         } else {

@@ -97,6 +97,13 @@ public final class SimProcess implements Environment, SessionLoops {
         return threads.stream().noneMatch(SimExecutor::isRunnable);
     }
 
+    /** Stalls or continues the threads with a name. */
+    public void setStalled(String threadName, boolean isStalled) {
+        threads.stream()
+                .filter(thread -> thread.name().equals(name + "/" + threadName))
+                .forEach(thread -> thread.setStalled(isStalled));
+    }
+
     /** Whether any of its threads is stalled. */
     public boolean hasStalledThread() {
         return threads.stream().anyMatch(SimExecutor::isStalled);

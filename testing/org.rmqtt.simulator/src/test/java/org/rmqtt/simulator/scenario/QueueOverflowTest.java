@@ -1,0 +1,41 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+
+/** A full queue drops its oldest message, wherever that is. */
+class QueueOverflowTest extends ClusterScenario {
+    @Test
+    void aBurstDisplacesMoreThanTheMessagesThatAreBeingRead() {
+        create(1, new SimCluster.Settings(1, Duration.ofSeconds(5), 256 << 10, 256 << 20))
+                .start();
+        SimClient subscriber =
+                new SimClient(cluster, "subscriber", false).withMqtt5(1).withMaxQueued(2);
+        connect(subscriber, 1);
+        subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
+        subscriber.disconnect();
+        settle();
+        clean("publisher", 1).publish(new SimClient.Published("t", "on disk", QoS.AT_LEAST_ONCE, false, 100_000));
+        settle();
+        terminate(1);
+        cluster.start();
+        SimClient publisher = clean("publisher", 1);
+        cluster.node(1).process().setStalled("rmqtt-journal-read", true);
+        connect(subscriber, 1);
+
+        List<String> texts = IntStream.range(0, 8).mapToObj(i -> "m" + i).toList();
+        texts.forEach(text -> publisher.publish("t", text, QoS.AT_LEAST_ONCE));
+        settle();
+        assertThat(subscriber.received()).isEmpty();
+        cluster.node(1).process().setStalled("rmqtt-journal-read", false);
+
+        expect(subscriber, "m5", "m6", "m7");
+    }
+}
