@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import java.util.Hashtable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
@@ -8,6 +9,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.BundleListener;
 import org.osgi.framework.ServiceReference;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
@@ -28,7 +30,9 @@ import org.slf4j.LoggerFactory;
  * Binds the journal of a plug-in to the running broker, and tells an explicit change to memory only from a journal that is absent.
  * Listeners wait until the journal is recovered.
  */
-@Component(service = Readiness.class, immediate = true)
+@Component(
+        service = {},
+        immediate = true)
 public final class JournalComponent implements Readiness {
     private static final Logger LOG = LoggerFactory.getLogger(JournalComponent.class);
     private static final String PLUGIN = "rmqtt-session-storage";
@@ -41,6 +45,7 @@ public final class JournalComponent implements Readiness {
     private final BundleListener bundles = event -> updateRequirement();
 
     // guarded by this
+    private ServiceRegistration<Readiness> readiness;
     private boolean isEnabled;
     /** What the plug-in has said last; it holds during an update. */
     private boolean isRam;
@@ -61,9 +66,19 @@ public final class JournalComponent implements Readiness {
     }
 
     @Deactivate
-    void deactivate() {
+    synchronized void deactivate() {
         context.removeBundleListener(bundles);
         thread.shutdown();
+        if (readiness != null) {
+            readiness.unregister();
+        }
+    }
+
+    /** Not before a storage plug-in shows up: a broker that has none must not wait for it. */
+    private synchronized void registerReadiness() {
+        if (readiness == null) {
+            readiness = context.registerService(Readiness.class, this, new Hashtable<>());
+        }
     }
 
     /** The launcher starts a new framework when this one has stopped. */
@@ -94,6 +109,7 @@ public final class JournalComponent implements Readiness {
             target = "(" + Condition.CONDITION_ID + "=" + PluginRegistry.CONDITION + PLUGIN + ")")
     synchronized void setEnabled(Condition condition) {
         isEnabled = true;
+        registerReadiness();
         updateRequirement();
     }
 
@@ -110,6 +126,7 @@ public final class JournalComponent implements Readiness {
             policy = ReferencePolicy.DYNAMIC,
             target = "(" + Condition.CONDITION_ID + "=rmqtt.storage.type)")
     synchronized void setStorageType(ServiceReference<Condition> type) {
+        registerReadiness();
         isRam = Boolean.TRUE.equals(type.getProperty("ram"));
         if (isRam) {
             provider = provider == type.getBundle() ? null : provider;
@@ -129,6 +146,7 @@ public final class JournalComponent implements Readiness {
     void setJournal(Journal journal, ServiceReference<Journal> reference) {
         synchronized (this) {
             provider = reference.getBundle();
+            registerReadiness();
         }
         supervisor.offer(journal);
     }
