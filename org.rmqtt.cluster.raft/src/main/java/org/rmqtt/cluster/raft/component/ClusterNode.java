@@ -481,7 +481,7 @@ public final class ClusterNode implements AutoCloseable {
             LOG.info("Node {} is a member of cluster {}", identity.nodeId(), identity.cluster());
         } else if (current.readIndex().isCompletedExceptionally()) {
             transition(new CatchingUp(identity, server, barrier()));
-        } else if (current.readIndex().isDone()) {
+        } else if (current.readIndex().isDone() && !server.isStartingTerm()) {
             transition(new Serving(identity, server));
             long leader = server.leader();
             LOG.info(

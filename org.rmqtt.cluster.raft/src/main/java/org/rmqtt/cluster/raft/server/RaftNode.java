@@ -572,4 +572,9 @@ public final class RaftNode implements AutoCloseable {
     public CompletableFuture<Void> terminated() {
         return terminated.copy();
     }
+
+    /** Whether it leads, but has not yet applied the first entry of its term. A sole voter answers a read index before that. */
+    public boolean isStartingTerm() {
+        return division.getInfo().isLeader() && !division.getInfo().isLeaderReady();
+    }
 }
