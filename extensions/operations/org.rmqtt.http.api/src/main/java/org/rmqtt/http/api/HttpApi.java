@@ -179,8 +179,8 @@ public final class HttpApi implements ConfigurationListener {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile QueueControl queueControl;
 
-    @Reference
-    private volatile List<BridgeControl> bridges = List.of();
+    /** The newest first. Felix SCR replaces an injected list without a lock, and so can lose one of two concurrent bindings. */
+    private final List<BridgeControl> bridges = new CopyOnWriteArrayList<>();
 
     @Reference
     private volatile List<AlarmListener> alarmListeners = List.of();
@@ -297,6 +297,15 @@ public final class HttpApi implements ConfigurationListener {
         executor.scheduleWithFixedDelay(replicas::deleteExpired, 1, 1, TimeUnit.HOURS);
         // the first call starts counting the internal sessions
         executor.execute(figures::stats);
+    }
+
+    @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
+    void addBridge(BridgeControl bridge) {
+        bridges.add(0, bridge);
+    }
+
+    void removeBridge(BridgeControl bridge) {
+        bridges.remove(bridge);
     }
 
     private Supplier<List<Finding>> findings(PluginRegistry registry, QueueActions queues, Path data) {
