@@ -18,6 +18,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.throttle.ThrottleReporter;
+import org.rmqtt.api.throttle.ThrottledClient;
 
 /** The running broker of this node. Thread-safe; nothing blocks. */
 @ProviderType
@@ -187,4 +189,14 @@ public interface BrokerRuntime {
 
     /** Where a message of a client would go, as far as plug-ins can tell from its topic. Nothing is published. */
     CompletionStage<Destination> destination(ClientInfo client, String topic);
+
+    /** Where a plug-in reports the clients that it slows down. */
+    default ThrottleReporter throttleReporter() {
+        return ThrottleReporter.NONE;
+    }
+
+    /** The clients that this node has slowed down repeatedly in the last ten minutes, worst first; at most 256 per reason. */
+    default List<ThrottledClient> throttledClients() {
+        return List.of();
+    }
 }

@@ -1,6 +1,7 @@
 package org.rmqtt.api.connection;
 
 import org.osgi.annotation.versioning.ProviderType;
+import org.rmqtt.api.throttle.ThrottleReporter;
 
 /** The service of the core that takes in new connections. */
 @ProviderType
@@ -11,6 +12,11 @@ public interface ConnectionGate {
      * @return the handler that gets everything that happens on the connection from now on
      */
     ConnectionHandler open(Connection connection);
+
+    /** Where a listener reports the connections that it slows down. */
+    default ThrottleReporter throttleReporter() {
+        return ThrottleReporter.NONE;
+    }
 
     /**
      * Whether the node is overloaded, so that a listener should wait a moment before it accepts its next connection. Does not block; any

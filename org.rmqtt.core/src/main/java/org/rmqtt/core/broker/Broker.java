@@ -61,6 +61,8 @@ import org.rmqtt.core.session.SessionRegistry;
 import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.session.SessionViews;
 import org.rmqtt.core.session.SessionWills;
+import org.rmqtt.core.throttle.ThrottleLog;
+import org.rmqtt.core.throttle.ThrottledClients;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -76,6 +78,7 @@ public final class Broker implements AutoCloseable {
     private final Counters counters;
     private final ShownCounters shownCounters;
     private final Stats stats;
+    private final ThrottleLog throttleLog;
     private final Hooks hooks;
     private final Events events;
     private final Routing routing;
@@ -109,6 +112,8 @@ public final class Broker implements AutoCloseable {
         loops = sessionLoops.all();
         counters = new Counters(env, loops.size());
         shownCounters = new ShownCounters(counters);
+        ThrottledClients throttled = new ThrottledClients(env);
+        throttleLog = new ThrottleLog(env, throttled);
         hooks = new Hooks(env, counters);
         events = new Events(env, counters, hooks, memory);
         memory.notices().countIn(counters);
@@ -121,7 +126,7 @@ public final class Broker implements AutoCloseable {
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide(env);
         OpenWills wills = new OpenWills(memory);
-        services = new SessionServices(env, log, registry, hooks, events, retained, delayed, side, wills);
+        services = new SessionServices(env, log, registry, hooks, events, retained, delayed, side, wills, throttled);
         ObligationRunner obligations = new ObligationRunner(env, nodeId, wills);
         obligations.start(log, this::willsOf);
         for (SessionLoop loop : loops) {
@@ -203,6 +208,7 @@ public final class Broker implements AutoCloseable {
     private void sample() {
         if (!closed) {
             stats.sample();
+            throttleLog.poll();
             if (memory.isTight()) {
                 SessionViews.shed(registry.all());
             }

@@ -34,6 +34,9 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.api.throttle.ThrottleReporter;
+import org.rmqtt.api.throttle.ThrottledClient;
 import org.rmqtt.core.broadcast.BroadcastNode;
 import org.rmqtt.core.client.OperatorSubscriptions;
 import org.rmqtt.core.client.TopicPreview;
@@ -310,7 +313,12 @@ final class NodeRuntime implements BrokerRuntime {
 
     @Override
     public Map<String, Long> counters() {
-        return broker.shownCounters().all();
+        Map<String, Long> counters = broker.shownCounters().all();
+        for (ThrottleReason reason : ThrottleReason.values()) {
+            counters.put(
+                    "throttled." + reason.code(), broker.services().throttled().reports(reason));
+        }
+        return counters;
     }
 
     @Override
@@ -347,6 +355,16 @@ final class NodeRuntime implements BrokerRuntime {
                     return new Destination(rewritten, DirectTopics.is(routed) ? DirectTopics.client(routed) : null);
                 },
                 broker.systemLoop()::execute);
+    }
+
+    @Override
+    public ThrottleReporter throttleReporter() {
+        return broker.services().throttled();
+    }
+
+    @Override
+    public List<ThrottledClient> throttledClients() {
+        return broker.services().throttled().list();
     }
 
     private Message empty(String topic) {

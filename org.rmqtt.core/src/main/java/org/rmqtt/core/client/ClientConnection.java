@@ -243,6 +243,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         long nanos = throttle.waitNanos(nowNanos);
         if (nanos > 0 && (holds & Hold.RATE.bit()) == 0) {
             context.counters().add(Counter.THROTTLED);
+            context.services().throttled().report(client, throttle.reason());
             hold(Hold.RATE);
             context.loop().schedule(() -> release(Hold.RATE), Math.max(nanos, LEAST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
         }

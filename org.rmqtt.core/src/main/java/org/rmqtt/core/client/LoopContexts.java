@@ -6,6 +6,7 @@ import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.throttle.ThrottleReporter;
 import org.rmqtt.core.session.LoopContext;
 
 /** The contexts of all loops; takes in connections. */
@@ -28,6 +29,11 @@ public final class LoopContexts implements ConnectionGate {
     @Override
     public ConnectionHandler open(Connection connection) {
         return new ClientConnection(connection, this);
+    }
+
+    @Override
+    public ThrottleReporter throttleReporter() {
+        return all[0].services().throttled();
     }
 
     /** Sets who decides {@link #isBusy}. */

@@ -1,6 +1,7 @@
 package org.rmqtt.core.client;
 
 import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.throttle.ThrottleReason;
 
 /**
  * How long a connection has to wait to stay within the rates of its listener. It may be ahead by what one second allows.
@@ -56,5 +57,12 @@ final class Throttle {
     long waitNanos(long nowNanos) {
         long own = Math.max(publishesUntil - nowNanos, bytesUntil - nowNanos);
         return Math.max(own, tenantUntil - nowNanos) - SECOND_NANOS;
+    }
+
+    /** Which limit causes the longest wait. */
+    ThrottleReason reason() {
+        return tenantUntil - publishesUntil > 0 && tenantUntil - bytesUntil > 0
+                ? ThrottleReason.TENANT_RATE_LIMIT
+                : ThrottleReason.RATE_LIMIT;
     }
 }

@@ -12,6 +12,7 @@ import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
@@ -285,7 +286,12 @@ public final class Outbound {
 
     boolean takeToken() {
         return tokens == null
-                || tokens.take(session.loop(), session.context().env().nanoTime(), this::drain);
+                || tokens.take(session.loop(), session.context().env().nanoTime(), this::onTokenAvailable);
+    }
+
+    private void onTokenAvailable() {
+        session.context().services().throttled().report(session.client(), ThrottleReason.DELIVERY_RATE_LIMIT);
+        drain();
     }
 
     /** A message as the client is to see it, with its remaining lifetime; null if it is withheld. */

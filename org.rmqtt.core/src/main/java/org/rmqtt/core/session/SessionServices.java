@@ -7,6 +7,7 @@ import org.rmqtt.core.log.OpenWills;
 import org.rmqtt.core.plugin.Events;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.retain.RetainedMessages;
+import org.rmqtt.core.throttle.ThrottledClients;
 import org.rmqtt.state.Command.NodeRef;
 
 /**
@@ -20,6 +21,7 @@ import org.rmqtt.state.Command.NodeRef;
  * @param delayed the delayed messages
  * @param cluster what is asked of a cluster
  * @param wills the wills that are not published yet
+ * @param throttled the clients that are slowed down
  */
 public record SessionServices(
         Environment env,
@@ -30,7 +32,8 @@ public record SessionServices(
         RetainedMessages retained,
         DelayedMessages delayed,
         ClusterSide cluster,
-        OpenWills wills) {
+        OpenWills wills,
+        ThrottledClients throttled) {
     /** This node in its present incarnation. */
     public NodeRef node() {
         return log.node();

@@ -174,6 +174,8 @@ class TenantIsolationTest {
             own.publish("x", "m", AT_LEAST_ONCE);
             return runtime.counters().get("client.throttled") > 0;
         });
+        until("the tenant's limit is the reason", () -> runtime.counters().get("throttled.tenant_rate_limit") > 0);
+        assertThat(runtime.counters()).containsEntry("throttled.rate_limit", 0L);
         runtime.kick("$tenant/a/c");
         until("the session has ended", () -> node.broker.services().registry().get("$tenant/a/c") == null);
         connect("a", new TestClient("second"));

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Map;
 import java.util.Properties;
+import org.rmqtt.api.throttle.ThrottleReason;
 
 /** Says what a figure is. Figures of plug-ins have their name only. Stateless. */
 public final class FigureHelp {
@@ -22,6 +23,10 @@ public final class FigureHelp {
             TEXTS.load(in);
         } catch (IOException e) {
             throw new IllegalStateException("failed to read figures.properties from the bundle", e);
+        }
+        for (ThrottleReason reason : ThrottleReason.values()) {
+            TEXTS.setProperty(
+                    "throttled." + reason.code(), "Times that a client was throttled because " + reason.description());
         }
     }
 
