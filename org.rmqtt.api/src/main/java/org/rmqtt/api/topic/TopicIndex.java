@@ -1,5 +1,7 @@
 package org.rmqtt.api.topic;
 
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jetbrains.annotations.Nullable;
@@ -33,4 +35,39 @@ public interface TopicIndex<V> {
 
     /** Passes all values to a sink, in no particular order. */
     void forEach(Consumer<? super V> sink);
+
+    /**
+     * Starts a traversal of the topics that a filter matches, which the caller may pause for any time. It may return values that have
+     * been removed meanwhile. The default implementation collects all matches at once.
+     */
+    default Cursor<V> cursor(String filter) {
+        Queue<V> matches = new ArrayDeque<>();
+        select(filter, matches::add);
+        return new Cursor<>() {
+            @Override
+            public boolean isDone() {
+                return matches.isEmpty();
+            }
+
+            @Override
+            public @Nullable V step() {
+                return matches.poll();
+            }
+        };
+    }
+
+    /**
+     * A resumable traversal, for one thread at a time.
+     *
+     * @param <V> the type of the values
+     */
+    @ProviderType
+    interface Cursor<V> {
+        /** Whether every match has been returned. */
+        boolean isDone();
+
+        /** Visits one node of the index, and returns its value if it matches; otherwise null. */
+        @Nullable
+        V step();
+    }
 }

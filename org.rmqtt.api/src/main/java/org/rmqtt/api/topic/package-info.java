@@ -1,6 +1,6 @@
 /** The indexes that match topic names with topic filters. */
 @Export
-@Version("1.0.0")
+@Version("1.1.0")
 package org.rmqtt.api.topic;
 
 import org.osgi.annotation.bundle.Export;

@@ -121,7 +121,8 @@ public final class Broker implements AutoCloseable {
         routing = new Routing(new RoutingTable(nodeId, loops.size(), registry::get, indexes));
         nodeDelivery = new NodeDelivery(env, loops, routing, memory);
         nodeDelivery.setOverride(new PluginStrategies(hooks));
-        delayed = new DelayedMessages(env, loops.get(0), this::publishDelayed, memory, passage);
+        delayed = new DelayedMessages(
+                env, loops.get(0), nodeDelivery.on(loops.get(0)).paced(), this::publishDelayed, memory, passage);
         LogSwitch log =
                 new LogSwitch(env, this::epochNow, () -> counters.add(Counter.COMMAND_BUSY), counters.commitLatency());
         ClusterSide side = new ClusterSide(env);

@@ -26,6 +26,9 @@ import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -103,6 +106,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private long sessionExpirySeconds;
     private int willBytes;
     private boolean connectedWithoutExpiry;
+    private WorkAccount account;
     private PublishFlow publishes;
     private SubscribeFlow subscribes;
     private EnhancedAuthFlow authentication;
@@ -256,11 +260,23 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         assert connection.loop().isInside();
         if (state == State.CONNECTED) {
             onConnectedPacket(packet);
+            charge(Steps.PACKET, ThrottleReason.PACKET_FLOOD);
             if (!connection.isWritable()) {
                 hold(Hold.UNWRITABLE);
             }
         } else if (state == State.CONNECTING) {
             connecting.onPacket(packet);
+        }
+    }
+
+    /** Records work that the client has caused, and pauses reading for this round if that exhausts its account. */
+    void charge(long steps, ThrottleReason reason) {
+        account.charge(steps);
+        if (account.isExhausted() && isOpen()) {
+            hold(Hold.BUDGET);
+            if (account.suspend(WorkAccount.sourceOf(client), () -> release(Hold.BUDGET))) {
+                context.services().throttled().report(client, reason);
+            }
         }
     }
 
@@ -345,6 +361,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     @Override
     public void onReceived(int bytes) {
         count(Counter.BYTES_RECEIVED, bytes);
+        if (state == State.CONNECTED) {
+            // reading is paused only between packets
+            account.charge(Steps.ofBytes(bytes));
+        }
         contexts.connections(connection.loop()).detectPause(connection.lastReadNanos());
         if (throttle != null) {
             long now = context().env().nanoTime();
@@ -516,6 +536,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         memory().add(Holder.WILLS, -willBytes);
         memory().state().addConnection(-weight());
         state = State.CLOSED;
+        account.cancel();
         contexts.connections(context.loop()).remove(this);
         context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("Client {} at {} disconnected: {}", name(), remote(), detail);
@@ -562,6 +583,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
         // again, because the tenant may have had no session before
         setMembership(membership);
+        account = new WorkAccount(context.delivery().budget());
         publishes = new PublishFlow(this);
         subscribes = new SubscribeFlow(this);
         contexts.connections(context.loop()).add(this);

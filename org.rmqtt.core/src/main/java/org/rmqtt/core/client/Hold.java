@@ -18,6 +18,8 @@ enum Hold {
     FULL_QUEUE,
     /** This node is about to route by another table. */
     RETURN,
+    /** The client has used its part of the work budget. */
+    BUDGET,
     /** The client is over the rates of its listener. */
     RATE,
     /** The client does not read what it is sent. */

@@ -13,14 +13,20 @@ final class PublishOrder {
 
     private final ClientConnection client;
     private final Deque<Place> places = new ArrayDeque<>(0);
+
+    /** One commit may release all places at once, so their work is bounded too. */
+    private long pendingSteps;
+
     private boolean isHeld;
 
     /** One message; run when it may be routed. */
     final class Place implements Runnable {
         private final Runnable route;
+        private final long steps;
         private boolean isReady;
 
-        private Place(Runnable route) {
+        private Place(Runnable route, long steps) {
+            this.steps = steps;
             this.route = route;
         }
 
@@ -40,10 +46,11 @@ final class PublishOrder {
     }
 
     /** Adds a message behind those that wait; {@code route} is run when it and all before it may be routed. */
-    Place add(Runnable route) {
-        Place place = new Place(route);
+    Place add(Runnable route, long steps) {
+        Place place = new Place(route, steps);
+        pendingSteps += steps;
         places.add(place);
-        if (places.size() >= MOST && !isHeld) {
+        if ((places.size() >= MOST || hasFullRound()) && !isHeld) {
             isHeld = true;
             client.hold(Hold.COPIES);
         }
@@ -53,11 +60,17 @@ final class PublishOrder {
     private void proceed() {
         // where the session has gone the client brings them all again: one from here would overtake those before it
         while (!places.isEmpty() && places.peek().isReady && !client.session().isEnded()) {
-            places.poll().route.run();
+            Place next = places.poll();
+            pendingSteps -= next.steps;
+            next.route.run();
         }
-        if (isHeld && places.size() < MOST / 2) {
+        if (isHeld && places.size() < MOST / 2 && !hasFullRound()) {
             isHeld = false;
             client.release(Hold.COPIES);
         }
+    }
+
+    private boolean hasFullRound() {
+        return pendingSteps >= client.context().delivery().budget().roundSteps();
     }
 }

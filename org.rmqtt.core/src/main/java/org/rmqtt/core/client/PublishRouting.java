@@ -8,6 +8,8 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.api.packet.PubRec;
+import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
@@ -18,6 +20,9 @@ import org.rmqtt.core.session.Session;
 
 /** The last stages of a connection's PUBLISH packets: routes them in order, and acknowledges or refuses them. Confined to the session's loop. */
 final class PublishRouting {
+    /** With more subscribers than this, a throttled publisher is reported for its fan-out rather than for its rate. */
+    private static final long MIN_FAN_OUT = 16;
+
     private final ClientConnection client;
     private final LoopContext context;
     private final Session session;
@@ -54,18 +59,18 @@ final class PublishRouting {
 
     /** Runs a step after those of earlier messages. With QoS 2, the packet identifier is persisted first. */
     void inOrder(Message message, QoS qos, int packetId, Runnable step) {
-        PublishOrder.Place place = enqueue(step);
+        PublishOrder.Place place = enqueue(message, step);
         if (qos != QoS.EXACTLY_ONCE || session.inbox().received().begin(message, packetId, place)) {
             place.run();
         }
     }
 
     /** Reserves the next place in the order of this connection. */
-    PublishOrder.Place enqueue(Runnable step) {
+    PublishOrder.Place enqueue(@Nullable Message message, Runnable step) {
         if (order == null) {
             order = new PublishOrder(client);
         }
-        return order.add(step);
+        return order.add(step, message == null ? 0 : context.delivery().estimateWork(message));
     }
 
     void routeNow(Message message, QoS qos, int packetId, boolean isRepeat) {
@@ -76,6 +81,10 @@ final class PublishRouting {
                 ? context.routeAgain(message)
                 : context.route(message, qos == QoS.AT_MOST_ONCE ? 0 : packetId);
         Congestion congestion = context.delivery().congestion();
+        long work = context.delivery().takeWork();
+        client.charge(
+                work,
+                work > MIN_FAN_OUT * Steps.ofDelivery(message) ? ThrottleReason.FAN_OUT : ThrottleReason.PACKET_FLOOD);
         ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
         Ticket ticket = routed.ticket();
         if (qos != QoS.AT_MOST_ONCE && message.retain()) {

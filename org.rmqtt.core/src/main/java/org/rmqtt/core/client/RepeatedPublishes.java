@@ -25,7 +25,7 @@ final class RepeatedPublishes {
     void answer(@Nullable Message message, int packetId, long delaySeconds) {
         if (session.inbox().isPersistent()) {
             // messages of the previous connection may still wait to be routed
-            session.inbox().whenCommitted(routing.enqueue(() -> answerNow(message, packetId, delaySeconds)));
+            session.inbox().whenCommitted(routing.enqueue(message, () -> answerNow(message, packetId, delaySeconds)));
         } else {
             answerNow(message, packetId, delaySeconds);
         }

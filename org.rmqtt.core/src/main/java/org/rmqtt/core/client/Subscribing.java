@@ -9,13 +9,11 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
-import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.RetainedReplay;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionServices;
-import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 
@@ -157,18 +155,6 @@ public final class Subscribing {
         if (services.retained().count() == 0 || !services.retained().isAvailable()) {
             return;
         }
-        String matched = filter.filter().filter();
-        long now = session.context().env().currentTimeMillis();
-        RetainedReplay replay = new RetainedReplay(services.retained(), filter.options());
-        services.retained().select(matched, now, replay::add);
-        services.retained().select(DirectTopics.of(session.clientId(), matched), now, slot -> {
-            // behind the prefix a wildcard matches $ too
-            if (Topics.matches(matched, DirectTopics.shown(slot.topic()))) {
-                replay.add(slot);
-            }
-        });
-        if (replay.remaining() > 0) {
-            session.outbound().replay(replay);
-        }
+        session.outbound().replay(RetainedReplay.of(session, filter.filter().filter(), filter.options()));
     }
 }

@@ -9,6 +9,7 @@ import java.util.PriorityQueue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -50,6 +51,7 @@ public final class DelayedMessages {
     private final Environment env;
     private final MemoryBudget budget;
     private final SessionLoop loop;
+    private final Executor paced;
     private final Publisher publisher;
     private final Passage passage;
 
@@ -67,6 +69,7 @@ public final class DelayedMessages {
     private volatile Journal journal;
     private volatile Replicas replicas;
     private long order;
+    private boolean isReleasing;
 
     /** A message that waits, and its record. */
     private static final class Waiting {
@@ -125,11 +128,17 @@ public final class DelayedMessages {
 
     /** Messages wait on the given loop, take from a budget, and leave by a passage. */
     public DelayedMessages(
-            Environment env, SessionLoop loop, Publisher publisher, MemoryBudget budget, Passage passage) {
+            Environment env,
+            SessionLoop loop,
+            Executor paced,
+            Publisher publisher,
+            MemoryBudget budget,
+            Passage passage) {
         this.env = env;
         this.passage = passage;
         this.budget = budget;
         this.loop = loop;
+        this.paced = paced;
         this.publisher = publisher;
     }
 
@@ -349,22 +358,32 @@ public final class DelayedMessages {
                 : adopted;
     }
 
+    private boolean isAnyDue() {
+        return !earliest().isEmpty() && earliest().peek().dueNanos - env.nanoTime() <= 0;
+    }
+
     private void release() {
-        long now = env.nanoTime();
-        while (!earliest().isEmpty() && earliest().peek().dueNanos - now <= 0) {
-            if (!passage.enter(() -> loop.execute(this::release))) {
-                return;
-            }
-            Waiting due = earliest().poll();
-            unreplicated.addAndGet(due.adopter == null ? -1 : 0);
-            Message message = due.message;
-            uncount(message);
-            if (!message.isExpired(env.currentTimeMillis())) {
-                publisher.publish(message, () -> forget(due));
-            } else {
-                forget(due);
-            }
+        if (!isReleasing && isAnyDue()) {
+            isReleasing = true;
+            paced.execute(this::publishNext);
         }
+    }
+
+    private void publishNext() {
+        isReleasing = false;
+        if (!isAnyDue() || !passage.enter(() -> loop.execute(this::release))) {
+            return;
+        }
+        Waiting due = earliest().poll();
+        unreplicated.addAndGet(due.adopter == null ? -1 : 0);
+        Message message = due.message;
+        uncount(message);
+        if (!message.isExpired(env.currentTimeMillis())) {
+            publisher.publish(message, () -> forget(due));
+        } else {
+            forget(due);
+        }
+        release();
     }
 
     private void forget(Waiting published) {

@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -13,6 +15,8 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.budget.WorkBudget;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
@@ -50,7 +54,15 @@ public final class LoopDelivery {
     private final Queue<Outbox.Batch> inbox = new ConcurrentLinkedQueue<>();
     private final SharedFrames frames = new SharedFrames();
     private final List<LocalClient> gathered = new ArrayList<>();
+    private final WorkBudget workBudget;
+    private final PacedRouting paced;
     private long turn;
+
+    /** See {@link #takeWork}. */
+    private long work;
+
+    /** Null unless the last message was one. */
+    private LargeFanOut largeFanOut;
     // a row of 2^64 numbers has room for a random place for each loop of each process
     private long number;
 
@@ -77,6 +89,8 @@ public final class LoopDelivery {
         this.lookup = new RouteLookup(routing, cache);
         this.shared = new SharedDelivery(this, picker);
         this.outboxes = new Outbox[loops];
+        this.workBudget = new WorkBudget(journal.env(), loop, () -> anyOutbox(Outbox::isBehind));
+        this.paced = new PacedRouting(this);
     }
 
     void connect(LoopDelivery other) {
@@ -88,6 +102,28 @@ public final class LoopDelivery {
     /** The loop of this router. */
     public SessionLoop loop() {
         return loop;
+    }
+
+    /** The work budget of this loop. */
+    public WorkBudget budget() {
+        return workBudget;
+    }
+
+    /** Runs tasks that each route one message without a connection, in order and within the budget. */
+    public Executor paced() {
+        return paced;
+    }
+
+    /** The steps, on all loops, of the deliveries since the last call or the last message that was routed here. */
+    public long takeWork() {
+        long taken = work;
+        work = 0;
+        return taken;
+    }
+
+    /** The steps that routing a message would take now. */
+    public long estimateWork(Message message) {
+        return cache.match(routing.current(), message.topic()).subscriptions() * Steps.ofDelivery(message);
     }
 
     /** What the messages of this loop take of the heap. */
@@ -123,7 +159,7 @@ public final class LoopDelivery {
                     openInbox();
                     Message newest = found.get(slot.topic());
                     if (newest != null && newest.number() == number && retained.isCurrent(newest)) {
-                        deliver(newest, cache.match(routing.current(), newest.topic()), Long.MAX_VALUE);
+                        deliver(newest, cache.match(routing.current(), newest.topic()), Long.MAX_VALUE, null);
                     }
                 }));
     }
@@ -135,7 +171,7 @@ public final class LoopDelivery {
     }
 
     /**
-     * Hands a message to everybody who is to have it. When this returns, every session of this loop has it and every
+     * Hands a message to everybody who is to have it. When this returns, every session of this loop has it or is marked for it, and every
      * other one of this node is going to get it, in the order of the calls; for other nodes see {@link Routed#ticket}.
      */
     public Routed route(Message published) {
@@ -172,6 +208,7 @@ public final class LoopDelivery {
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
                 any |= shared.route(message, routes);
+                work += (long) routes.groups().length * (Steps.PACKET + Steps.ofDelivery(message));
             }
         }
         shared.follow(List.of());
@@ -192,6 +229,7 @@ public final class LoopDelivery {
             lookup.look(message.topic());
         } while (forwarder.catchUp());
         ticket = null;
+        work = 0;
         // that of earlier messages does not concern this publisher
         forwarder.takeCongestion();
         persistence.begin(message, lookup.index());
@@ -282,6 +320,7 @@ public final class LoopDelivery {
         } else {
             outboxes[home.index()].add(
                     message, subscription, Long.MAX_VALUE, persistence.forLoop(home.index(), message));
+            outboxes[home.index()].addSteps(Steps.ofDelivery(message));
         }
     }
 
@@ -347,16 +386,26 @@ public final class LoopDelivery {
     }
 
     private void deliverLocally(Message message, Match matched, long wanted, long routedAt) {
+        long subscriptions = matched.subscriptions();
+        long steps = subscriptions * Steps.ofDelivery(message);
+        int loops = Long.bitCount(wanted);
+        boolean isLarge = subscriptions > 1 && steps > (long) loops * workBudget.roundSteps();
+        LargeFanOut large = isLarge ? new LargeFanOut(matched, loops) : null;
+        largeFanOut = large;
+        work += steps;
         long own = 1L << loop.index();
         if ((wanted & own) != 0) {
-            deliver(message, matched, routedAt);
+            deliver(message, matched, routedAt, large);
             if (message.retain()) {
                 deliverNewest();
             }
         }
+        // the target only marks the recipients of a large fan-out at once
+        long immediateSteps = isLarge ? subscriptions : steps;
         for (long rest = wanted & ~own; rest != 0; rest &= rest - 1) {
             int target = Long.numberOfTrailingZeros(rest);
-            outboxes[target].add(message, matched, routedAt, persistence.forLoop(target, message));
+            outboxes[target].add(message, isLarge ? large : matched, routedAt, persistence.forLoop(target, message));
+            outboxes[target].addSteps(loops == 1 ? immediateSteps : immediateSteps / loops);
         }
     }
 
@@ -430,12 +479,20 @@ public final class LoopDelivery {
     /** The backpressure for the publisher of the message that was routed last: from other loops, and from the lanes that it took. */
     public Congestion congestion() {
         Congestion lanes = forwarder.takeCongestion();
+        LargeFanOut large = largeFanOut;
+        if (large != null) {
+            return awaitsAcks -> large.isPending() || isAnyLoopBehind() || lanes.holds(awaitsAcks);
+        }
         return isAnyLoopBehind() ? awaitsAcks -> isAnyLoopBehind() || lanes.holds(awaitsAcks) : lanes;
     }
 
     private boolean isAnyLoopBehind() {
+        return anyOutbox(Outbox::isCongested);
+    }
+
+    private boolean anyOutbox(Predicate<Outbox> test) {
         for (Outbox outbox : outboxes) {
-            if (outbox != null && outbox.isCongested()) {
+            if (outbox != null && test.test(outbox)) {
                 return true;
             }
         }
@@ -445,7 +502,9 @@ public final class LoopDelivery {
     void accept(Message message, Object destination, long routedAt, PendingMessage kept) {
         persistence.begin(message, kept);
         if (destination instanceof Match matched) {
-            deliver(message, matched, routedAt);
+            deliver(message, matched, routedAt, null);
+        } else if (destination instanceof LargeFanOut large) {
+            deliver(message, large.match(), routedAt, large);
         } else if (destination instanceof LocalSubscription subscription) {
             subscription.client().deliverShared(message, subscription, subscription.share());
         } else {
@@ -454,21 +513,26 @@ public final class LoopDelivery {
         persistence.end();
     }
 
-    private void deliver(Message message, Match matched, long routedAt) {
+    /** {@code large} is null if all sessions get the message at once. */
+    private void deliver(Message message, Match matched, long routedAt, LargeFanOut large) {
         int own = loop.index();
         RoutingTable table = routing.current();
         // an index of a table before means nothing in this one
         boolean sameTable = RoutingTable.isOf(table, matched.version);
         RoutingTable by = sameTable ? table : null;
         turn++;
-        if (matched.routes.length == 1) {
+        if (matched.routes.length == 1 && large == null) {
             matched.routes[0].local().deliverOn(own, turn, message, frames, by, routedAt);
         } else {
             for (FilterRoutes routes : matched.routes) {
                 routes.local().gatherOn(own, turn, message, gathered, by, routedAt);
             }
-            for (int i = 0; i < gathered.size(); i++) {
-                gathered.get(i).deliverMerged(message, frames);
+            if (large == null) {
+                for (int i = 0; i < gathered.size(); i++) {
+                    gathered.get(i).deliverMerged(message, frames);
+                }
+            } else {
+                FanOutJob.start(this, large, message, List.copyOf(gathered));
             }
             gathered.clear();
         }
@@ -484,7 +548,7 @@ public final class LoopDelivery {
         if (order.isBroken()) {
             RoutingTable table = routing.current();
             for (Message newest : order.takeNewest()) {
-                deliver(newest, cache.match(table, newest.topic()), Long.MAX_VALUE);
+                deliver(newest, cache.match(table, newest.topic()), Long.MAX_VALUE, null);
             }
         }
     }

@@ -25,6 +25,15 @@ final class Match {
         return mask;
     }
 
+    /** How many such subscriptions this node has. */
+    long subscriptions() {
+        long count = 0;
+        for (FilterRoutes route : routes) {
+            count += route.local().count();
+        }
+        return count;
+    }
+
     /** Whether such a subscriber at another node has a persistent session. */
     boolean isPersistentAt(long nodeId) {
         for (FilterRoutes route : routes) {

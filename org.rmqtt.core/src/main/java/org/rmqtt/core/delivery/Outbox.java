@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.Holder;
 
@@ -34,6 +35,17 @@ final class Outbox {
 
     private int size;
     private long bytes;
+
+    /** The steps of all messages that were ever added. */
+    private long addedSteps;
+
+    /** Those that the target has delivered; confined to the target. */
+    private long openedSteps;
+
+    /** Those after which the target has polled for input. Earlier credit would let the source prolong the target's turn. */
+    private volatile long creditedSteps;
+
+    private boolean isCreditScheduled;
 
     Outbox(LoopDelivery source, LoopDelivery target) {
         this.source = source;
@@ -66,6 +78,27 @@ final class Outbox {
         bytes += message == null ? 0 : message.payload().length;
     }
 
+    /** Records what the last message costs the target. */
+    void addSteps(long steps) {
+        addedSteps += Steps.PACKET + steps;
+    }
+
+    /** Whether the target has more than a round of work from this source. */
+    boolean isBehind() {
+        return addedSteps - creditedSteps > source.budget().roundSteps();
+    }
+
+    private void opened(long steps) {
+        openedSteps = steps;
+        if (!isCreditScheduled && openedSteps - creditedSteps >= target.budget().quantum()) {
+            isCreditScheduled = true;
+            target.loop().afterInput(() -> {
+                isCreditScheduled = false;
+                creditedSteps = openedSteps;
+            });
+        }
+    }
+
     LoopDelivery target() {
         return target;
     }
@@ -77,7 +110,7 @@ final class Outbox {
     }
 
     private void handOver() {
-        Batch batch = new Batch(this, messages, destinations, indexes, kept, size, bytes);
+        Batch batch = new Batch(this, messages, destinations, indexes, kept, size, bytes, addedSteps);
         underWay.addAndGet(size);
         bytesUnderWay.addAndGet(bytes);
         source.memory().handover().add(bytes);
@@ -98,8 +131,10 @@ final class Outbox {
             long[] indexes,
             PendingMessage[] kept,
             int size,
-            long bytes) {
+            long bytes,
+            long addedSteps) {
         void open() {
+            box.opened(addedSteps);
             for (int i = 0; i < size; i++) {
                 box.target.accept(messages[i], destinations[i], indexes[i], kept == null ? null : kept[i]);
             }

@@ -101,6 +101,20 @@ public final class PersistenceTracker {
         waiting = outerWaiting;
     }
 
+    /** Continues a delivery with what {@link #forLoop} has returned for it, possibly while another message is being routed. */
+    void resume(Message message, PendingMessage pending, Runnable deliver) {
+        Message outer = current;
+        PendingMessage outerKept = kept;
+        current = pending == null ? outer : message;
+        kept = pending;
+        try {
+            deliver.run();
+        } finally {
+            current = outer;
+            kept = outerKept;
+        }
+    }
+
     boolean isDelivering() {
         return current != null;
     }

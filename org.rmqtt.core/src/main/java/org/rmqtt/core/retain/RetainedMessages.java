@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
@@ -18,6 +19,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.operation.AlarmSource.Condition;
 import org.rmqtt.api.store.RetainStore;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.topic.TopicIndex;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -62,6 +64,7 @@ public final class RetainedMessages {
     private final RetainedReader reader;
     private final RetainedIncidents incidents;
     private final RetainedJournal journal;
+    private final AtomicLong revision = new AtomicLong();
 
     /** When each message of another node expires that this node has refused. */
     private final Map<String, Long> withheld = new HashMap<>();
@@ -256,6 +259,7 @@ public final class RetainedMessages {
     /** Puts a message into the slot of its topic, or into a new one if that is null. Its record gets the version, if there is one. */
     private RetainedSlot store(Message message, RetainedSlot old, Version version) {
         RetainedSlot slot = old == null ? new RetainedSlot(message) : old;
+        slot.setRevision(revision.incrementAndGet());
         if (version != null) {
             versions.forget(slot);
         }
@@ -722,6 +726,16 @@ public final class RetainedMessages {
                 sink.accept(slot);
             }
         });
+    }
+
+    /** A resumable traversal of the slots that a filter matches, which may be expired or removed; never waits. */
+    public TopicIndex.Cursor<RetainedSlot> cursor(String filter) {
+        return trie.cursor(filter);
+    }
+
+    /** How many messages this process has stored. */
+    public long revision() {
+        return revision.get();
     }
 
     /** The slots from an index on that one {@link #read} should ask for; at least one. */

@@ -17,6 +17,7 @@ public final class RetainedSlot {
     /** Null while only the journal has the message, and once the topic has been removed. */
     private volatile Message message;
 
+    private volatile long revision;
     private volatile long number;
     private volatile long createdMillis;
     private volatile long expiresMillis;
@@ -92,6 +93,16 @@ public final class RetainedSlot {
     public long number() {
         Message now = message;
         return now == null ? number : now.number();
+    }
+
+    /** The {@linkplain RetainedMessages#revision revision} that stored the message; 0 if it was recovered. */
+    public long revision() {
+        return revision;
+    }
+
+    /** Must precede the change, so that no reader sees a new message with an old revision. */
+    void setRevision(long newRevision) {
+        revision = newRevision;
     }
 
     /** When the broker accepted the message. */

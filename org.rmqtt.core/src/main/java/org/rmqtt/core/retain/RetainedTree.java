@@ -17,7 +17,7 @@ import org.rmqtt.core.topic.DirectTopics;
 /** The index of retained messages by topic, charged to the memory budget. Reads take no lock; the caller serializes writes. */
 final class RetainedTree {
     /** A slot, its topic without the characters, and its node in the trie. */
-    private static final int ENTRY_BYTES = 184;
+    private static final int ENTRY_BYTES = 192;
 
     private final Map<Tenant, RetainedUsage> tenants = new ConcurrentHashMap<>();
     private final MemoryBudget budget;
@@ -165,5 +165,9 @@ final class RetainedTree {
             }
             return true;
         });
+    }
+
+    TopicIndex.Cursor<RetainedSlot> cursor(String filter) {
+        return trie.cursor(filter);
     }
 }

@@ -9,6 +9,9 @@ public interface LocalSubscribers {
     /** A bit for each loop that has subscribers, shared ones left out. */
     long loopMask();
 
+    /** How many there are, on all loops. */
+    int count();
+
     /**
      * Delivers a message to the subscribers of one loop.
      *

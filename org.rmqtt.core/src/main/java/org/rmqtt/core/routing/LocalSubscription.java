@@ -86,6 +86,11 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
     }
 
     @Override
+    public int count() {
+        return 1;
+    }
+
+    @Override
     public void deliverOn(int loop, long turn, Message message, SharedFrames frames, RoutingTable table, long index) {
         giveOn(loop, turn, message, null, table, index);
     }

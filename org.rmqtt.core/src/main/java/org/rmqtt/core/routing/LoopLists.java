@@ -12,6 +12,7 @@ final class LoopLists implements LocalSubscribers {
 
     private final SubscriberList[] lists;
     private volatile long loopMask;
+    private volatile int count;
 
     LoopLists(int loops) {
         this.lists = new SubscriberList[loops];
@@ -22,6 +23,11 @@ final class LoopLists implements LocalSubscribers {
         return loopMask;
     }
 
+    @Override
+    public int count() {
+        return count;
+    }
+
     void add(LocalSubscription subscription) {
         int loop = subscription.loop();
         SubscriberList list = lists[loop];
@@ -30,12 +36,14 @@ final class LoopLists implements LocalSubscribers {
             lists[loop] = list;
         }
         list.add(subscription);
+        count = count + 1;
         loopMask |= 1L << loop;
     }
 
     void remove(LocalSubscription subscription) {
         int loop = subscription.loop();
         lists[loop].remove(subscription);
+        count = count - 1;
         if (lists[loop].size() == 0) {
             loopMask &= ~(1L << loop);
         }

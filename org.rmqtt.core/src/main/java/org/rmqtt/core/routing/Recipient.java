@@ -1,5 +1,6 @@
 package org.rmqtt.core.routing;
 
+import java.util.function.Consumer;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 
@@ -34,4 +35,14 @@ public interface Recipient {
 
     /** Delivers what was gathered: one copy with the highest QoS and all Subscription Identifiers [MQTT5-3.3.4-2..4]. */
     void deliverMerged(Message message, SharedFrames shared);
+
+    /** Postpones what was gathered: {@code delivery} calls {@link #deliverMerged}, and must run before any later delivery. */
+    default void defer(Consumer<Recipient> delivery) {
+        delivery.accept(this);
+    }
+
+    /** Runs the deferred delivery; false if there is none. */
+    default boolean completeDeferred() {
+        return false;
+    }
 }

@@ -116,6 +116,7 @@ public final class EarlierMessages {
         if (session.isEnded()) {
             return;
         }
+        session.completeDeferred();
         long now = session.context().env().currentTimeMillis();
         int[] ids = options.subscriptionId() == 0 ? null : new int[] {options.subscriptionId()};
         Set<Long> live = session.outbound().heldNumbers(share);

@@ -13,6 +13,7 @@ import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
@@ -51,6 +52,9 @@ public final class Outbound {
     private final QueueQuota quota;
 
     private RetainedDebt debt;
+
+    /** Null until the first replay. It outlives each one, so that a series of short replays yields too. */
+    private WorkAccount replayAccount;
 
     /** Null unless new messages wait for older ones. */
     private HeldMessages held;
@@ -200,6 +204,9 @@ public final class Outbound {
             // not passed on in a shared group, whose other members might pass it back
             SharedCopies.settled(session, share);
             return;
+        }
+        if (debt != null && !message.retain()) {
+            debt.sendBefore(message);
         }
         boolean isStored = session.inbox().stores(qos);
         boolean atOnce = held == null
@@ -586,8 +593,15 @@ public final class Outbound {
     /** Retained messages for a new subscription; they go out as the client takes them, after those before them. */
     public void replay(RetainedReplay next) {
         assert session.loop().isInside();
+        session.completeDeferred();
+        if (next.isDone()) {
+            return;
+        }
         if (debt == null) {
-            debt = new RetainedDebt(session);
+            replayAccount = replayAccount == null
+                    ? new WorkAccount(session.context().delivery().budget())
+                    : replayAccount;
+            debt = new RetainedDebt(session, replayAccount);
         }
         debt.add(next);
         drain();
@@ -615,6 +629,10 @@ public final class Outbound {
 
     /** A filter is no reason any more to send what is withheld. */
     public void unsubscribed(String filter) {
+        session.completeDeferred();
+        if (debt != null) {
+            debt.unsubscribed(filter);
+        }
         if (revoked != null) {
             revoked.forget(filter);
         }
@@ -678,6 +696,9 @@ public final class Outbound {
             connection = null;
             inflight.persistSent();
         }
+        if (replayAccount != null) {
+            replayAccount.cancel();
+        }
         inflight.detach();
         tokens = null;
         memory.taken();
@@ -722,7 +743,11 @@ public final class Outbound {
     /** The same; they are no longer sent from here. */
     List<SessionContent.Owed> takePendingRetained() {
         List<SessionContent.Owed> pending = pendingRetained();
-        debt = null;
+        dropPendingRetained();
         return pending;
+    }
+
+    void dropPendingRetained() {
+        debt = null;
     }
 }

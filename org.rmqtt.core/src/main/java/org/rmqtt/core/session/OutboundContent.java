@@ -111,7 +111,7 @@ record OutboundContent(Outbound outbound) {
     }
 
     private void replay(SessionContent.Owed pending) {
-        outbound.replay(new RetainedReplay(session().context().services().retained(), pending));
+        outbound.replay(RetainedReplay.of(session(), pending));
     }
 
     /** Gives an inbox entry to each message that needs one and has none. */
@@ -263,6 +263,6 @@ record OutboundContent(Outbound outbound) {
     private void settleAll() {
         window().inOrder().forEach(inflight()::remove);
         queue().forEach(Queued::settle);
-        outbound.takePendingRetained();
+        outbound.dropPendingRetained();
     }
 }

@@ -1,16 +1,19 @@
 package org.rmqtt.core.session;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.rmqtt.api.connection.SessionLoop;
-import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
@@ -22,8 +25,16 @@ import org.rmqtt.core.retain.RetainedSlot;
  * loop.
  */
 final class RetainedDebt {
-    /** The most retained messages that wait for one client; those of further subscriptions are dropped and counted. */
-    static final int MAX_MESSAGES = 1_000_000;
+    private static final int MAX_MISSED = 1_000_000;
+
+    /** Replays outlive their UNSUBSCRIBE until there are this many more of them than subscriptions. */
+    private static final int MAX_UNSUBSCRIBED = 16;
+
+    /** A live message is compared with this many pending filters, and with the one that equals its topic. */
+    private static final int MAX_ORDERED_FILTERS = 1024;
+
+    /** A session that moves cannot yield, so it matches for at most this many rounds of the work budget. */
+    private static final int TRANSFER_ROUNDS = 4;
 
     /** So many topics that are not retained any more may be among those that were missed. */
     private static final int MOST_STALE = 1000;
@@ -36,7 +47,10 @@ final class RetainedDebt {
 
     private final Session session;
     private final RetainedMessages store;
-    private final ArrayDeque<RetainedReplay> replays = new ArrayDeque<>(1);
+    private final WorkAccount account;
+
+    /** By {@link RetainedReplay#key}, in the order of the subscriptions. */
+    private final Map<Object, RetainedReplay> replays = new LinkedHashMap<>(2);
 
     /** The live copies that were dropped, the last one of each topic. */
     private final Map<String, Missed> missed = new LinkedHashMap<>(0);
@@ -59,22 +73,49 @@ final class RetainedDebt {
     /** The message with a number in a slot, to be sent with at most a QoS. */
     record Pending(RetainedSlot slot, long number, QoS maxQos, int[] subscriptionIds) {}
 
-    RetainedDebt(Session session) {
+    RetainedDebt(Session session, WorkAccount account) {
+        this.account = account;
         this.session = session;
         this.store = session.context().services().retained();
     }
 
-    /** The client has subscribed. */
+    /** The client has subscribed. The repeats of a filter whose replay is pending share one further replay. */
     void add(RetainedReplay replay) {
-        int waiting = replay.remaining();
-        for (RetainedReplay each : replays) {
-            waiting += each.remaining();
+        RetainedReplay pending = replays.putIfAbsent(replay.key(), replay);
+        if (pending != null) {
+            pending.repeat = replay;
         }
-        if (waiting > MAX_MESSAGES) {
-            session.context().clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, replay.remaining());
-        } else {
-            replays.add(replay);
+    }
+
+    void unsubscribed(String filter) {
+        if (replays.size() > session.subscriptions() + MAX_UNSUBSCRIBED) {
+            replays.remove(filter);
         }
+    }
+
+    /** Queues the pending retained message of a topic ahead of a newer message that does not replace it [MQTT-4.6.0-6]. */
+    void sendBefore(Message live) {
+        RetainedSlot slot = isSending || replays.isEmpty() ? null : store.current(live.topic());
+        Message retained = slot == null ? null : slot.cached();
+        if (retained == null) {
+            return;
+        }
+        long now = session.context().env().currentTimeMillis();
+        List<Pending> older = Stream.concat(
+                        Stream.ofNullable(replays.get(live.topic())),
+                        replays.values().stream().limit(MAX_ORDERED_FILTERS))
+                .map(replay -> replay.take(slot, now))
+                .filter(Objects::nonNull)
+                .toList();
+        for (Pending each : older) {
+            session.context().counters().add(Counter.DELIVERED_RETAINED);
+            session.outbound()
+                    .accept(retained, each.maxQos().min(retained.qos()), true, each.subscriptionIds(), null, null);
+        }
+    }
+
+    private RetainedReplay currentReplay() {
+        return replays.values().iterator().next();
     }
 
     /** A message that the client was to have was dropped, but not because it is too large. */
@@ -86,7 +127,7 @@ final class RetainedDebt {
         if (missed.size() >= store.count() + MOST_STALE) {
             missed.keySet().removeIf(topic -> store.current(topic) == null);
         }
-        if (missed.size() < MAX_MESSAGES) {
+        if (missed.size() < MAX_MISSED) {
             missed.put(message.topic(), new Missed(message.number(), dropped.qos(), dropped.subscriptionIds()));
         }
     }
@@ -94,7 +135,12 @@ final class RetainedDebt {
     /** What is to go to another node with the session. */
     List<SessionContent.Owed> left() {
         List<SessionContent.Owed> left = new ArrayList<>();
-        replays.forEach(replay -> left.add(replay.left()));
+        long now = session.context().env().currentTimeMillis();
+        long steps =
+                (long) TRANSFER_ROUNDS * session.context().delivery().budget().roundSteps();
+        for (RetainedReplay replay : replays.values()) {
+            steps = replay.left(left, steps, now);
+        }
         missed.forEach((topic, copy) -> {
             RetainedSlot slot = store.current(topic);
             if (slot != null && slot.number() == copy.number()) {
@@ -132,7 +178,7 @@ final class RetainedDebt {
                     read(
                             replays.isEmpty()
                                     ? List.of(next.slot())
-                                    : replays.peek().batch());
+                                    : currentReplay().batch());
                 }
                 return false;
             }
@@ -141,6 +187,7 @@ final class RetainedDebt {
                 return false;
             }
             sent();
+            account.charge(Steps.PACKET + Steps.ofDelivery(message));
             session.context().counters().add(Counter.DELIVERED_RETAINED);
             if (session.inbox().stores(qos)) {
                 outbound.accept(message, qos, true, next.subscriptionIds(), null, null);
@@ -151,7 +198,10 @@ final class RetainedDebt {
                 outbound.write(message, qos, true, next.subscriptionIds(), null, null, null);
             }
         }
-        return true;
+        if (!replays.isEmpty() && account.suspend(WorkAccount.sourceOf(session.client()), outbound::drain)) {
+            session.context().services().throttled().report(session.client(), ThrottleReason.RETAINED_MATCHING);
+        }
+        return replays.isEmpty();
     }
 
     /** Reads messages that are only in the journal, and goes on sending when they have come. */
@@ -185,13 +235,17 @@ final class RetainedDebt {
     /** What goes to the client next, and stays that until {@link #sent}; null if there is nothing now. */
     private Pending peek() {
         long now = session.context().env().currentTimeMillis();
-        for (RetainedReplay replay = replays.peek(); replay != null; replay = replays.peek()) {
-            Pending next = replay.peek(now);
-            if (next != null) {
+        while (!replays.isEmpty()) {
+            RetainedReplay replay = currentReplay();
+            Pending next = replay.peek(now, account);
+            if (!replay.isDone()) {
                 return next;
             }
             leftToLive |= replay.hasReplaced();
-            replays.poll();
+            replays.remove(replay.key());
+            if (replay.repeat != null) {
+                add(replay.repeat);
+            }
         }
         for (Iterator<Map.Entry<String, Missed>> each = missed.entrySet().iterator(); each.hasNext(); each.remove()) {
             Map.Entry<String, Missed> entry = each.next();
@@ -213,7 +267,7 @@ final class RetainedDebt {
             first.next();
             first.remove();
         } else {
-            replays.peek().sent();
+            currentReplay().sent();
         }
     }
 
@@ -232,6 +286,7 @@ final class RetainedDebt {
     }
 
     private void handedOver() {
+        session.completeDeferred();
         waits--;
         if (waits == 0) {
             session.outbound().drain();

@@ -1,8 +1,9 @@
 package org.rmqtt.core.session;
 
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.rmqtt.api.broker.ClientView;
 import org.rmqtt.api.broker.DropView;
 import org.rmqtt.api.connection.SessionLoop;
@@ -26,6 +27,7 @@ import org.rmqtt.core.replication.Replica;
 import org.rmqtt.core.replication.ReplicaSet;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
+import org.rmqtt.core.routing.Recipient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 
@@ -82,7 +84,10 @@ public final class Session implements LocalClient {
     private long mergeTurn = -1;
     private QoS mergedQos;
     private boolean mergedRetain;
-    private int[] mergedIds;
+    private IntStream.Builder mergedIds;
+
+    /** Null unless a large fan-out has not delivered what was gathered yet. */
+    private Consumer<Recipient> deferred;
 
     /** A session without a connection, on a loop of its own choice. */
     public Session(String clientId, LoopContext context, long epoch) {
@@ -202,6 +207,7 @@ public final class Session implements LocalClient {
     /** This node becomes the primary with what the session holds now; {@code log} is the session's own if it has one. */
     public void lead(InboxLog log, ReplicaSet newReplicas) {
         assert loop().isInside();
+        completeDeferred();
         replicas = newReplicas;
         outbound.inflightMessages().randomizePacketIds();
         if (!inbox.isPersistent()) {
@@ -217,6 +223,7 @@ public final class Session implements LocalClient {
      */
     public void restore(InboxLog log, InboxLoader loader, ReplicaSet newReplicas) {
         assert loop().isInside();
+        completeDeferred();
         replicas = newReplicas;
         RecoveredContent content = inbox.open(log, loader);
         inbox.received().packetIds().forEach(unreleased::add);
@@ -252,6 +259,7 @@ public final class Session implements LocalClient {
     /** Another node is the primary: returns the content as a replica, or null if there is none. */
     public Replica surrender(String why) {
         assert loop().isInside();
+        completeDeferred();
         if (isEnded()) {
             return null;
         }
@@ -271,6 +279,7 @@ public final class Session implements LocalClient {
     /** The node has left its cluster: the inbox continues with one replica. */
     public void goOnAlone() {
         assert loop().isInside();
+        completeDeferred();
         if (residence.isRecovering()) {
             LoopJournal journal = context.delivery().persistence().journal();
             inbox.open(InboxLog.committed(new RecordSet(journal.node()), journal));
@@ -476,6 +485,7 @@ public final class Session implements LocalClient {
     @Override
     public void deliver(Message message, LocalSubscription subscription, SharedFrames shared) {
         assert loop().isInside();
+        completeDeferred();
         SubscriptionOptions options = subscription.options();
         if (residence.state() == Residence.TRANSFERRED && DirectTopics.is(message.topic())) {
             context.loop().execute(() -> context.delivery().route(message));
@@ -497,6 +507,7 @@ public final class Session implements LocalClient {
     @Override
     public void deliverShared(Message message, LocalSubscription subscription, Share share) {
         assert loop().isInside();
+        completeDeferred();
 
         SubscriptionOptions options = subscription.options();
         QoS qos = options.qos().min(message.qos());
@@ -518,6 +529,7 @@ public final class Session implements LocalClient {
     @Override
     public void deliverRetained(Message message, LocalSubscription subscription) {
         assert loop().isInside();
+        completeDeferred();
         SubscriptionOptions options = subscription.options();
         if (!isEnded() && options.retainHandling() != 2) {
             outbound.accept(message, options.qos().min(message.qos()), true, ids(options.subscriptionId()), null, null);
@@ -530,6 +542,7 @@ public final class Session implements LocalClient {
 
     @Override
     public boolean gather(long turn, Message message, LocalSubscription subscription) {
+        completeDeferred();
         SubscriptionOptions options = subscription.options();
         if (isEnded() || options.noLocal() && clientId.equals(message.origin().clientId())) {
             return false;
@@ -539,30 +552,37 @@ public final class Session implements LocalClient {
             mergeTurn = turn;
             mergedQos = options.qos();
             mergedRetain = options.retainAsPublished();
-            mergedIds = ids(options.subscriptionId());
+            mergedIds = null;
         } else {
             mergedQos = mergedQos.max(options.qos());
             mergedRetain |= options.retainAsPublished();
-            if (options.subscriptionId() != 0) {
-                mergedIds = append(mergedIds, options.subscriptionId());
-            }
+        }
+        if (options.subscriptionId() != 0) {
+            mergedIds = (mergedIds == null ? IntStream.builder() : mergedIds).add(options.subscriptionId());
         }
         return first;
     }
 
-    private static int[] append(int[] ids, int id) {
-        if (ids == null) {
-            return ids(id);
+    @Override
+    public void defer(Consumer<Recipient> delivery) {
+        deferred = delivery;
+    }
+
+    @Override
+    public boolean completeDeferred() {
+        Consumer<Recipient> delivery = deferred;
+        if (delivery == null) {
+            return false;
         }
-        int[] grown = Arrays.copyOf(ids, ids.length + 1);
-        grown[ids.length] = id;
-        return grown;
+        deferred = null;
+        delivery.accept(this);
+        return true;
     }
 
     @Override
     public void deliverMerged(Message message, SharedFrames shared) {
         assert loop().isInside();
-        int[] ids = mergedIds;
+        int[] ids = mergedIds == null ? null : mergedIds.build().toArray();
         mergedIds = null;
         if (!isNew(message, null, false)) {
             return;
@@ -579,6 +599,7 @@ public final class Session implements LocalClient {
     /** A message that follows the client, because its previous node has not acknowledged it; {@code share} may be null. */
     public void deliverFollowing(Message message, QoS qos, boolean retain, int[] ids, Share share) {
         assert loop().isInside();
+        completeDeferred();
         // a sender that lags behind the log has matched the subscriptions as of the move [MQTT-3.10.4-2]
         boolean isUnsubscribed = share == null
                 && residence.mayLackSubscriptions()
@@ -672,6 +693,7 @@ public final class Session implements LocalClient {
     /** The content is elsewhere now: drops it here, without any event. */
     void empty(Residence next) {
         assert loop().isInside();
+        completeDeferred();
         if (!isEnded()) {
             leave(next);
             new OutboundContent(outbound).clear();
@@ -698,6 +720,7 @@ public final class Session implements LocalClient {
     /** The session is over; a connection that it has is closed with a reason. */
     public void end(ReasonCode reason, String why) {
         assert loop().isInside();
+        completeDeferred();
         if (isEnded()) {
             return;
         }

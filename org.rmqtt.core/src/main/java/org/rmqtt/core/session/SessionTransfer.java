@@ -9,6 +9,7 @@ public final class SessionTransfer {
     SessionTransfer(Session session) {
         assert session.loop().isInside();
         this.session = session;
+        session.completeDeferred();
     }
 
     /** Copies the content; null if it does not fit into memory. */
@@ -17,6 +18,7 @@ public final class SessionTransfer {
     }
 
     private SessionContent content() {
+        session.completeDeferred();
         return new OutboundContent(session.outbound()).copy(session.unreleased().toList());
     }
 

@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -53,14 +54,15 @@ public final class SessionWills implements WillPublisher {
             loop().execute(accepted);
             return;
         }
+        Executor paced = session.context().delivery().paced();
         BrokerMessages.intercept(
                 session.context(),
                 Tenant.localView(client == null ? BrokerMessages.unconnected(will.clientId(), false) : client),
                 local,
-                message -> route(
+                message -> paced.execute(() -> route(
                         tenant == null ? message : Objects.requireNonNullElse(tenant.mount(message), stored),
                         delayed,
-                        accepted),
+                        accepted)),
                 reason -> loop().execute(accepted));
     }
 

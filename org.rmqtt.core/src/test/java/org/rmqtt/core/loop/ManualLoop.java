@@ -1,9 +1,9 @@
 package org.rmqtt.core.loop;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
 
@@ -16,10 +16,18 @@ public final class ManualLoop implements SessionLoop {
     /** Null if tasks run at once. */
     private Deque<Runnable> tasks;
 
+    private int index;
+
     /** A loop whose tasks wait for {@link #runTasks}. */
     public static ManualLoop queueing() {
+        return queueing(0);
+    }
+
+    /** The same for one of several loops. Other threads may add tasks. */
+    public static ManualLoop queueing(int index) {
         ManualLoop loop = new ManualLoop();
-        loop.tasks = new ArrayDeque<>();
+        loop.index = index;
+        loop.tasks = new ConcurrentLinkedDeque<>();
         return loop;
     }
 
@@ -39,6 +47,11 @@ public final class ManualLoop implements SessionLoop {
         }
     }
 
+    /** Whether it has no task, and no timer with at most this delay. */
+    public boolean isIdle(long millis) {
+        return tasks.isEmpty() && timers.stream().allMatch(timer -> timer.delayMillis() > millis);
+    }
+
     /** How many timers have not run. */
     public int timers() {
         return timers.size();
@@ -46,7 +59,7 @@ public final class ManualLoop implements SessionLoop {
 
     @Override
     public int index() {
-        return 0;
+        return index;
     }
 
     @Override

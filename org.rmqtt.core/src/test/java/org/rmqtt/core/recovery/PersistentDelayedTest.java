@@ -41,6 +41,7 @@ class PersistentDelayedTest {
         final DelayedMessages messages = new DelayedMessages(
                 SystemEnvironment.INSTANCE,
                 loop,
+                Runnable::run,
                 (message, then) -> {
                     published.add(message.topic());
                     accepted.add(then);

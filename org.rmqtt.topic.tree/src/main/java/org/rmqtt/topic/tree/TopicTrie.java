@@ -111,52 +111,31 @@ public final class TopicTrie<V> implements TopicIndex<V> {
      */
     @Override
     public boolean select(String filter, Predicate<? super V> sink) {
-        return isEmpty() || select(root, filter, 0, true, sink);
+        return drain(cursor(filter), sink);
     }
 
-    private boolean select(TrieBranch<V> branch, String filter, int start, boolean first, Predicate<? super V> sink) {
-        if (start > filter.length()) {
-            return test(branch.value(), sink);
-        }
-        int end = levelEnd(filter, start);
-        if (end - start == 1 && filter.charAt(start) == '#') {
-            return (first || test(branch.value(), sink))
-                    && branch.allChildren(child -> isHidden(child, first) || all(child, sink));
-        }
-        if (end - start == 1 && filter.charAt(start) == '+') {
-            return branch.allChildren(child -> isHidden(child, first) || selectBelow(child, filter, start, end, sink));
-        }
-        return selectBelow(branch.child(index, filter, start, end), filter, start, end, sink);
+    @Override
+    public Cursor<V> cursor(String filter) {
+        return new TrieCursor<>(index, root, filter, true);
     }
 
-    /** Wildcards in the first level do not match names that begin with $ [MQTT-4.7.2-1]. */
-    private static boolean isHidden(TrieNode<?> child, boolean first) {
-        return first && child.startsWith('$');
-    }
-
-    private boolean selectBelow(TrieNode<V> node, String filter, int start, int end, Predicate<? super V> sink) {
-        if (node instanceof TrieBranch) {
-            return select((TrieBranch<V>) node, filter, end + 1, false, sink);
+    private static <V> boolean drain(Cursor<V> cursor, Predicate<? super V> sink) {
+        while (!cursor.isDone()) {
+            V value = cursor.step();
+            if (value != null && !sink.test(value)) {
+                return false;
+            }
         }
-        return node == null || !node.isSelected(filter, start, end) || test(node.value(), sink);
-    }
-
-    private static <V> boolean test(V value, Predicate<? super V> sink) {
-        return value == null || sink.test(value);
+        return true;
     }
 
     /** All values, in no order. */
     @Override
     public void forEach(Consumer<? super V> sink) {
-        all(root, value -> {
+        drain(new TrieCursor<>(index, root, "#", false), value -> {
             sink.accept(value);
             return true;
         });
-    }
-
-    private boolean all(TrieNode<V> node, Predicate<? super V> sink) {
-        return test(node.value(), sink)
-                && (!(node instanceof TrieBranch) || ((TrieBranch<V>) node).allChildren(child -> all(child, sink)));
     }
 
     /** Whether there is no key. */

@@ -1,7 +1,5 @@
 package org.rmqtt.topic.tree;
 
-import java.util.function.Predicate;
-
 /**
  * One level in a {@link TopicTrie} with levels below it. One thread at a time writes; any number of threads read without
  * waiting.
@@ -42,14 +40,9 @@ final class TrieBranch<V> extends TrieNode<V> {
         return index.find(this, LevelBits.pathHash(hash, low, high), low, high, key, start, end);
     }
 
-    /** Whether each child passes, as far as asked. */
-    boolean allChildren(Predicate<? super TrieNode<V>> action) {
-        for (TrieNode<V> child = first; child != null; child = child.next()) {
-            if (!action.test(child)) {
-                return false;
-            }
-        }
-        return true;
+    /** Null if there is none. */
+    TrieNode<V> firstChild() {
+        return first;
     }
 
     /** Hangs a value on a key of which nothing is here from the level {@code key[start, end)} on. Writer only. */

@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.ShrinkingMode;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.Topics;
+import org.rmqtt.api.topic.TopicIndex;
 
 class TopicTrieTest {
     @Property(tries = 300, shrinking = ShrinkingMode.OFF)
@@ -76,5 +79,37 @@ class TopicTrieTest {
         TopicTrie<String> trie = new TopicTrie<>();
         trie.put("stay/here/now", "stays");
         TreeKeys.of(trie).staysWhileOthersChange(found -> trie.select("stay/+/now", found::add));
+    }
+
+    @Property(tries = 300, shrinking = ShrinkingMode.OFF)
+    void aCursorFindsEachUnchangedKeyOnceWhileOthersComeAndGo(@ForAll long seed) {
+        Random random = new Random(seed);
+        TopicTrie<String> topics = new TopicTrie<>();
+        TreeSet<String> all = new TreeSet<>();
+        Runnable change = () -> TreeKeys.of(topics).change(random, all, TreeKeys.topic(random, TreeKeys.LEVELS));
+        IntStream.range(0, 150).forEach(i -> change.run());
+        String filter = random.nextBoolean() ? "#" : TreeKeys.filter(random, TreeKeys.LEVELS);
+        TreeSet<String> unchanged = new TreeSet<>(all);
+        unchanged.removeIf(name -> !Topics.matches(filter, name));
+        List<String> found = new ArrayList<>();
+        for (TopicIndex.Cursor<String> cursor = topics.cursor(filter); !cursor.isDone(); ) {
+            change.run();
+            unchanged.retainAll(all);
+            Optional.ofNullable(cursor.step()).ifPresent(found::add);
+        }
+        assertThat(found)
+                .allMatch(name -> Topics.matches(filter, name))
+                .filteredOn(unchanged::contains)
+                .containsExactlyInAnyOrderElementsOf(unchanged);
+    }
+
+    @Test
+    void theDeepestTopicsDoNotOverflowTheStack() {
+        TopicTrie<String> trie = new TopicTrie<>();
+        trie.put("/".repeat(65_000) + "a", "a");
+        trie.put("/".repeat(65_000) + "b", "b");
+        List<String> found = new ArrayList<>();
+        trie.select("#", found::add);
+        assertThat(found).containsExactlyInAnyOrder("a", "b");
     }
 }

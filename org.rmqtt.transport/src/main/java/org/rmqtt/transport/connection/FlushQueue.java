@@ -1,34 +1,57 @@
 package org.rmqtt.transport.connection;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.rmqtt.api.connection.SessionLoop;
 
 /**
- * The connections of one loop with output that has not been written to their channels. One task at the end of the turn
- * writes it, so a connection causes one system call however many packets it was sent.
+ * The connections of one loop that have unflushed output. One task at the end of the turn flushes them, so a connection causes one
+ * system call however many packets it was sent. Confined to the loop.
  *
- * <p>If they are very many, because a message has thousands of receivers, the rest is written in slices, and the loop looks for
- * input in between: what comes then is answered before the rest. Confined to the loop.
+ * <p>The loop polls for input after a slice of connections or bytes. Packets for a single client, fan-outs and bulk data each have their
+ * own slices, so an acknowledgement never waits behind the other two.
  */
 public final class FlushQueue implements Runnable {
-    /** So many connections are written to in one go, which takes about a millisecond. */
+    /** This many connections take about a millisecond. */
     static final int SLICE = 128;
 
+    static final int BULK_BYTES = 32 << 10;
+    static final int BULK_SLICE_BYTES = 4 << 20;
+
+    /** A connection, as the queue sees it. */
+    interface Flushable {
+        /** Whether the output has a packet that is not part of a fan-out. */
+        boolean isUrgent();
+
+        long pendingBytes();
+
+        /** Does nothing if there is no unflushed output. It may add the connection again. */
+        void flushTurn();
+    }
+
     private final SessionLoop loop;
-    private List<NettyConnection> waiting = new ArrayList<>();
-    private List<NettyConnection> flushing = new ArrayList<>();
-    private final ArrayDeque<NettyConnection> rest = new ArrayDeque<>(0);
+    private final Set<Flushable> deferredUrgent = new LinkedHashSet<>();
+    private final Set<Flushable> deferredFanOut = new LinkedHashSet<>();
+    private final Set<Flushable> deferredBulk = new LinkedHashSet<>();
+    private List<Flushable> waiting = new ArrayList<>();
+    private List<Flushable> flushing = new ArrayList<>();
+
+    /** Since the last poll. A client that reads as fast as its backlog is written would otherwise never end the turn. */
+    private long bulkBytes;
+
     private boolean isScheduled;
-    private boolean isRestScheduled;
+    private boolean isNextSliceScheduled;
 
     /** A queue for the connections of a loop. */
     public FlushQueue(SessionLoop loop) {
         this.loop = loop;
     }
 
-    void add(NettyConnection connection) {
+    /** Called when a connection gets output, and again when its output becomes urgent. */
+    void add(Flushable connection) {
         waiting.add(connection);
         if (!isScheduled) {
             isScheduled = true;
@@ -37,40 +60,74 @@ public final class FlushQueue implements Runnable {
     }
 
     /** A connection leaves the loop. */
-    void remove(NettyConnection connection) {
-        waiting.remove(connection);
-        rest.remove(connection);
+    void remove(Flushable connection) {
+        waiting.removeIf(connection::equals);
+        deferredUrgent.remove(connection);
+        deferredFanOut.remove(connection);
+        deferredBulk.remove(connection);
     }
 
     @Override
     public void run() {
         isScheduled = false;
-        List<NettyConnection> batch = waiting;
+        List<Flushable> batch = waiting;
         waiting = flushing;
         flushing = batch;
-        int now = Math.min(batch.size(), SLICE);
-        for (int i = 0; i < now; i++) {
-            batch.get(i).flushTurn();
-        }
-        for (int i = now; i < batch.size(); i++) {
-            rest.add(batch.get(i));
+        int urgent = 0;
+        int fanOut = 0;
+        for (int i = 0; i < batch.size(); i++) {
+            Flushable connection = batch.get(i);
+            boolean isUrgent = connection.isUrgent();
+            if (connection.pendingBytes() >= BULK_BYTES || (isUrgent ? urgent++ : fanOut++) < SLICE) {
+                flush(connection);
+            } else {
+                (isUrgent ? deferredUrgent : deferredFanOut).add(connection);
+            }
         }
         batch.clear();
-        scheduleRest();
+        scheduleNextSlice();
     }
 
-    private void scheduleRest() {
-        if (!isRestScheduled && !rest.isEmpty()) {
-            isRestScheduled = true;
-            loop.afterInput(this::flushRest);
+    private void flush(Flushable connection) {
+        long bytes = connection.pendingBytes();
+        if (bytes < BULK_BYTES) {
+            connection.flushTurn();
+        } else if (bulkBytes < BULK_SLICE_BYTES) {
+            bulkBytes += bytes;
+            connection.flushTurn();
+        } else {
+            deferredBulk.add(connection);
         }
     }
 
-    private void flushRest() {
-        isRestScheduled = false;
-        for (int i = 0; i < SLICE && !rest.isEmpty(); i++) {
-            rest.poll().flushTurn();
+    private void scheduleNextSlice() {
+        if (!isNextSliceScheduled && (bulkBytes > 0 || !deferredUrgent.isEmpty() || !deferredFanOut.isEmpty())) {
+            isNextSliceScheduled = true;
+            loop.afterInput(this::flushNextSlice);
         }
-        scheduleRest();
+    }
+
+    private void flushNextSlice() {
+        isNextSliceScheduled = false;
+        bulkBytes = 0;
+        while (bulkBytes < BULK_SLICE_BYTES && !deferredBulk.isEmpty()) {
+            flush(removeFirst(deferredBulk));
+        }
+        flushSlice(deferredUrgent);
+        flushSlice(deferredFanOut);
+        scheduleNextSlice();
+    }
+
+    private void flushSlice(Set<Flushable> deferred) {
+        for (int i = 0; i < SLICE && !deferred.isEmpty(); i++) {
+            flush(removeFirst(deferred));
+        }
+    }
+
+    private static Flushable removeFirst(Set<Flushable> deferred) {
+        Iterator<Flushable> each = deferred.iterator();
+        Flushable first = each.next();
+        each.remove();
+        return first;
     }
 }

@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <p>Everything happens on the channel's event loop, which is the loop of the connection, except {@link #id()}, {@link
  * #info()} and {@link #loop()}.
  */
-public final class NettyConnection extends ChannelInboundHandlerAdapter implements Connection {
+public final class NettyConnection extends ChannelInboundHandlerAdapter implements Connection, FlushQueue.Flushable {
     private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
     private static final AtomicLong IDS = new AtomicLong();
 
@@ -62,6 +62,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     // the state
     private volatile SessionLoop loop;
     private boolean isDirty;
+    private boolean isUrgent;
     private boolean wasFull;
     private boolean isClosed;
     private Throwable closeCause;
@@ -293,7 +294,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             changeStream(streams.before(packet));
         }
         if (writer.write(packet, version)) {
-            appended();
+            appended(true);
         } else if (version.isV5()) {
             onTooLarge(packet);
         }
@@ -334,25 +335,31 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         if (!writer.publish(message, shared, inbound.version(), header, packetId, subscriptionIds)) {
             return false;
         }
-        appended();
+        appended(shared == null);
         return true;
     }
 
-    private void appended() {
+    private void appended(boolean isForThisClientOnly) {
         output.spill();
         if (!wasFull && !output.isWritable()) {
             wasFull = true;
         }
-        if (!isDirty && move == null) {
+        if ((!isDirty || isForThisClientOnly && !isUrgent) && move == null) {
             isDirty = true;
+            isUrgent = isForThisClientOnly;
             flushQueues.of(loop).add(this);
         }
     }
 
-    /** The end of a turn in which something was sent. */
-    void flushTurn() {
-        isDirty = false;
-        if (!isClosed) {
+    @Override
+    public boolean isUrgent() {
+        return isUrgent;
+    }
+
+    @Override
+    public void flushTurn() {
+        if (isDirty && !isClosed) {
+            isDirty = false;
             output.flush();
             tellWritable();
         }

@@ -163,7 +163,7 @@ public class FanOutBenchmark {
 
         @Override
         public void schedule(Runnable task, long delay, TimeUnit unit) {
-            throw new IllegalStateException("nothing is scheduled here");
+            task.run();
         }
 
         @Override

@@ -1,0 +1,42 @@
+package org.rmqtt.core.budget;
+
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+
+/** The estimated cost of work on a loop. One step is the cheapest delivery, about 50 ns. */
+public final class Steps {
+    /** Decoding and handling a small packet, or handing a message to another loop. */
+    public static final int PACKET = 8;
+
+    private static final int ACKNOWLEDGED_DELIVERY = 16;
+    private static final int INDEX_NODE = 4;
+    private static final int FILTER = 64;
+    private static final int BYTES_PER_STEP = 32;
+
+    /** The fixed cost of a delivery covers this many bytes. */
+    private static final int SMALL_MESSAGE_BYTES = 256;
+
+    private Steps() {}
+
+    /** Reading or writing bytes. */
+    public static int ofBytes(int bytes) {
+        return bytes / BYTES_PER_STEP;
+    }
+
+    /** Delivering a message to one session. */
+    public static int ofDelivery(Message message) {
+        int bytes = message.payload().length + message.topic().length();
+        return (message.qos() == QoS.AT_MOST_ONCE ? 1 : ACKNOWLEDGED_DELIVERY)
+                + ofBytes(Math.max(0, bytes - SMALL_MESSAGE_BYTES));
+    }
+
+    /** Comparing a filter with one node of a topic index. */
+    public static int ofIndexNode(String filter) {
+        return INDEX_NODE + ofBytes(filter.length());
+    }
+
+    /** Subscribing to a filter, or unsubscribing from it. Each character may be a level. */
+    public static int ofFilter(String filter) {
+        return FILTER + filter.length();
+    }
+}
