@@ -62,7 +62,7 @@ class YieldedWorkTest extends ClusterScenario {
         List<String> texts = IntStream.range(0, 400).mapToObj(Integer::toString).toList();
         SimClient filler = nearby("filler", 1);
         texts.forEach(
-                text -> filler.publish(new SimClient.Published("site/" + text, text, QoS.AT_LEAST_ONCE, true, 10, 0)));
+                text -> filler.publish(new SimClient.Published("site/" + text, text, QoS.AT_LEAST_ONCE, true, 10)));
         until("all messages are retained", filler::isQuiet);
         SimClient device = nearby("device", 1);
         subscribe(device, "site/+", QoS.AT_LEAST_ONCE);
@@ -71,6 +71,7 @@ class YieldedWorkTest extends ClusterScenario {
         assertThat(device.received()).hasSizeLessThan(50);
 
         assertThat(connect(device, 2)).isTrue();
-        until("all retained messages have arrived", () -> device.received().containsAll(texts));
+        cluster.scheduler().runFor(5000);
+        assertThat(device.received()).containsAll(texts);
     }
 }
