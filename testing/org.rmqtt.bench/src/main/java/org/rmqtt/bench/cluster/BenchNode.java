@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** One broker in a process of its own, with its files in one folder. */
-final class BenchNode {
+public final class BenchNode {
     private static final int FIRST_PORT = 20_000;
     private static final int PORTS = 12_000;
     private static final long PATIENCE_SECONDS = 180;
@@ -57,7 +57,7 @@ final class BenchNode {
     }
 
     /** Below the ports that the system gives to outgoing connections. */
-    static int freePort() throws IOException {
+    public static int freePort() throws IOException {
         for (int tries = 0; tries < PORTS; tries++) {
             int port = FIRST_PORT + Math.floorMod(NEXT_PORT.getAndIncrement(), PORTS);
             try (ServerSocket socket = new ServerSocket()) {
@@ -233,7 +233,7 @@ final class BenchNode {
     }
 
     /** A process must not outlive a benchmark that is stopped. */
-    static void endWithUs(Process process) {
+    public static void endWithUs(Process process) {
         Runtime.getRuntime().addShutdownHook(new Thread(process::destroyForcibly));
     }
 

@@ -15,8 +15,11 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import org.rmqtt.bench.load.ProcessFolders;
+import org.rmqtt.bench.neighbors.NeighborSettings;
+import org.rmqtt.bench.neighbors.Neighbors;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
@@ -52,7 +55,10 @@ public final class Compare implements Callable<Integer> {
                     "Brokers to compare (default: ${DEFAULT-VALUE}). Also available: rmqtt-equipped, with access rules and a bridge")
     private List<String> peers;
 
-    @Option(names = "--only", split = ",", description = "Workloads to run, by name or by first word (default: all)")
+    @Option(
+            names = "--only",
+            split = ",",
+            description = "Workloads to run, by name or by first word (default: all but neighbors, which runs alone)")
     private List<String> only;
 
     @Option(
@@ -70,7 +76,8 @@ public final class Compare implements Callable<Integer> {
     @Option(
             names = "--seconds",
             defaultValue = "5",
-            description = "Measurement time in seconds (default: ${DEFAULT-VALUE})")
+            description =
+                    "Measurement time in seconds (default: ${DEFAULT-VALUE}; for neighbors " + Neighbors.SECONDS + ")")
     private int seconds;
 
     @Option(
@@ -101,6 +108,9 @@ public final class Compare implements Callable<Integer> {
                     + " No other broker is started unless --peers names it")
     private List<String> brokerOptions = List.of();
 
+    @Mixin
+    private Neighbors neighbors;
+
     @Spec
     private CommandSpec spec;
 
@@ -127,6 +137,9 @@ public final class Compare implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException, InterruptedException {
+        if (only != null && only.contains(Neighbors.NAME)) {
+            return runNeighbors();
+        }
         if (isQuick) {
             peers = List.of(
                     "rmqtt",
@@ -149,7 +162,8 @@ public final class Compare implements Callable<Integer> {
                 ? List.copyOf(all.keySet())
                 : only.stream().flatMap(name -> family(all.keySet(), name)).toList();
         if (!all.keySet().containsAll(names)) {
-            throw new IllegalArgumentException("unknown workload; expected one of " + String.join(", ", all.keySet()));
+            throw new IllegalArgumentException("unknown workload; expected one of " + String.join(", ", all.keySet())
+                    + (external.isEmpty() ? ", " + Neighbors.NAME : ""));
         }
         Path folder = Files.createTempDirectory("rmqtt-bench");
         Brokers known = new Brokers(home.toAbsolutePath().normalize(), folder, heap);
@@ -172,6 +186,33 @@ public final class Compare implements Callable<Integer> {
             new RecordedFigures(home.resolve("testing/org.rmqtt.bench/figures.tsv"))
                     .compare(tables, home.resolve("testing/org.rmqtt.bench/target/figures.tsv"));
         }
+        return 0;
+    }
+
+    private int runNeighbors() throws IOException, InterruptedException {
+        CommandLine.ParseResult given = spec.commandLine().getParseResult();
+        if (only.size() > 1
+                || Stream.of("--broker", "--baseline", "--quick", "--rounds").anyMatch(given::hasMatchedOption)) {
+            throw new IllegalArgumentException(
+                    "neighbors cannot be combined with other workloads, --broker, --baseline, --quick or --rounds");
+        }
+        Path directory = Files.createTempDirectory("rmqtt-bench");
+        TlsFiles tls = new TlsFiles(directory);
+        tls.make();
+        NeighborSettings settings = new NeighborSettings(
+                home.toAbsolutePath().normalize(),
+                directory,
+                heap,
+                warmUp,
+                given.hasMatchedOption("--seconds") ? seconds : Neighbors.SECONDS,
+                tls.certificate(TlsFiles.Kind.RSA),
+                tls.key(TlsFiles.Kind.RSA),
+                tls.client());
+        if (!neighbors.run(settings, peers)) {
+            System.out.println("The brokers' logs are in " + directory);
+            return 1;
+        }
+        ProcessFolders.delete(directory);
         return 0;
     }
 

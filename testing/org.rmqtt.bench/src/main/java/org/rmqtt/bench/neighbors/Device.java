@@ -1,0 +1,201 @@
+package org.rmqtt.bench.neighbors;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.IntConsumer;
+import java.util.function.IntFunction;
+import java.util.function.LongConsumer;
+
+/** One MQTT connection. It acknowledges what it receives, and allocates nothing per packet. Confined to its fleet's loop. */
+@SuppressWarnings("FutureReturnValueIgnored") // An I/O error closes the channel, which fails its requests.
+final class Device extends ByteToMessageDecoder {
+    /** CONNECT has no packet identifier, and no other request has this one. */
+    private static final int CONNECT_ID = 0;
+
+    private final Channel channel;
+    private final Map<Integer, CompletableFuture<Device>> pending = new HashMap<>();
+    private IntConsumer packetListener = type -> {};
+    private LongConsumer messageListener = number -> {};
+    private int lastPacketId;
+
+    Device(Channel channel) {
+        this.channel = channel;
+    }
+
+    Channel channel() {
+        return channel;
+    }
+
+    /** Runs the action for each packet of a type, unless the packet is a refusal. */
+    void onPacket(int type, Runnable action) {
+        packetListener = received -> {
+            if (received == type) {
+                action.run();
+            }
+        };
+    }
+
+    /** Passes on the payload of each message that consists of one {@code long}. */
+    void onMessage(LongConsumer listener) {
+        messageListener = listener;
+    }
+
+    /** From now on, passes on the received bytes instead of decoding them. */
+    void onBytes(Consumer<ByteBuf> listener) {
+        channel.pipeline().addFirst(new SimpleChannelInboundHandler<ByteBuf>() {
+            @Override
+            protected void channelRead0(ChannelHandlerContext context, ByteBuf bytes) {
+                listener.accept(bytes);
+            }
+        });
+    }
+
+    CompletableFuture<Device> connect(byte[] packet) {
+        return request(CONNECT_ID, packet);
+    }
+
+    CompletableFuture<Device> subscribe(int qos, List<String> filters) {
+        return request(id -> Packets.subscribe(id, qos, filters));
+    }
+
+    CompletableFuture<Device> unsubscribe(String filter) {
+        return request(id -> Packets.unsubscribe(id, filter));
+    }
+
+    CompletableFuture<Device> publish(String topic, boolean retain, byte[] payload) {
+        return request(id -> Packets.publish(id, Packets.QOS_1 | (retain ? Packets.RETAIN : 0), topic, payload));
+    }
+
+    private CompletableFuture<Device> request(IntFunction<byte[]> packet) {
+        lastPacketId = lastPacketId % Packets.MAX_PACKET_ID + 1;
+        return request(lastPacketId, packet.apply(lastPacketId));
+    }
+
+    private CompletableFuture<Device> request(int packetId, byte[] packet) {
+        if (!channel.isActive()) {
+            return CompletableFuture.failedFuture(new IOException("connection closed"));
+        }
+        CompletableFuture<Device> reply = new CompletableFuture<>();
+        pending.put(packetId, reply);
+        send(packet);
+        return reply;
+    }
+
+    void send(byte[] packets) {
+        channel.writeAndFlush(Unpooled.wrappedBuffer(packets));
+    }
+
+    /** Sends the packets over and over, as fast as the broker reads them, until the connection closes. */
+    void flood(byte[] packets) {
+        flood(packets, Integer.MAX_VALUE);
+    }
+
+    void flood(byte[] packets, int repetitions) {
+        repeat(channel.alloc().directBuffer(packets.length).writeBytes(packets), repetitions);
+    }
+
+    private void repeat(ByteBuf packets, int repetitions) {
+        channel.writeAndFlush(packets.retainedDuplicate()).addListener(written -> {
+            if (written.isSuccess() && repetitions > 1) {
+                // The timer lets the loop read between two writes.
+                channel.eventLoop().schedule(() -> repeat(packets, repetitions - 1), 1, TimeUnit.MILLISECONDS);
+            } else {
+                packets.release();
+            }
+        });
+    }
+
+    void disconnect() {
+        if (channel.isActive()) {
+            channel.config().setOption(ChannelOption.SO_LINGER, -1);
+            send(Packets.disconnect());
+            channel.close();
+        }
+    }
+
+    /** Resets the connection, which leaves no socket in TIME_WAIT. */
+    void abort() {
+        channel.close();
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out) {
+        int body = in.readerIndex() + 1;
+        int length = 0;
+        for (int shift = 0, digit = -1; digit < 0; shift += 7) {
+            if (body == in.writerIndex()) {
+                return;
+            }
+            digit = in.getByte(body++);
+            length |= (digit & 0x7F) << shift;
+        }
+        if (body + length <= in.writerIndex()) {
+            int header = in.getUnsignedByte(in.readerIndex());
+            in.readerIndex(body + length);
+            receive(header, in, body, body + length);
+        }
+    }
+
+    private void receive(int header, ByteBuf in, int body, int end) {
+        int type = header >> 4;
+        int code = in.getUnsignedByte(end - 1);
+        boolean isRefusal = (type == Packets.CONNACK && code != 0) || (type == Packets.SUBACK && code >= 0x80);
+        if (!isRefusal) {
+            packetListener.accept(type);
+        }
+        if (type == Packets.PUBLISH) {
+            receiveMessage(header, in, body + 2 + in.getUnsignedShort(body), end);
+        } else if (end > body && !pending.isEmpty()) {
+            CompletableFuture<Device> reply =
+                    pending.remove(type == Packets.CONNACK ? CONNECT_ID : in.getUnsignedShort(body));
+            if (reply != null && isRefusal) {
+                reply.completeExceptionally(new IOException("return code " + code));
+            } else if (reply != null) {
+                reply.complete(this);
+            }
+        }
+    }
+
+    private void receiveMessage(int header, ByteBuf in, int afterTopic, int end) {
+        int payload = afterTopic;
+        if ((header & Packets.QOS_1) != 0) {
+            channel.write(
+                    channel.alloc().ioBuffer(4).writeShort(0x4002).writeShort(in.getShort(afterTopic)),
+                    channel.voidPromise());
+            payload += 2;
+        }
+        if (end - payload == Long.BYTES) {
+            messageListener.accept(in.getLong(payload));
+        }
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) throws Exception {
+        context.flush();
+        super.channelReadComplete(context);
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) throws Exception {
+        super.channelInactive(context);
+        pending.values().forEach(reply -> reply.completeExceptionally(new IOException("connection closed")));
+        pending.clear();
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        abort();
+    }
+}
