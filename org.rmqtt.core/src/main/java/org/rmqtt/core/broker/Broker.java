@@ -412,6 +412,11 @@ public final class Broker implements AutoCloseable {
             // that loop still reads publishes, which need the journal
             env.join(told);
         }
+        CompletableFuture<Void> applied = cluster.flushStandaloneLog();
+        if (!applied.isDone()) {
+            // the disconnects and their wills need the journal too
+            env.await(applied.thenCompose(done -> Futures.flush(loops)), TimeUnit.SECONDS.toMillis(CLOSE_SECONDS));
+        }
     }
 
     private CompletableFuture<Void> disconnectClients(ReasonCode reason) {

@@ -281,7 +281,10 @@ final class NodeRuntime implements BrokerRuntime {
                 .thenCompose(here -> here.isEmpty()
                         ? broker.broadcast().subscriptions(clientId)
                         : CompletableFuture.completedFuture(here))
-                .thenApply(all -> all.stream().filter(NodeRuntime::isShown).toList());
+                .thenApply(all -> all.stream()
+                        .filter(NodeRuntime::isShown)
+                        .sorted(Views.ORDER)
+                        .toList());
     }
 
     private static boolean isShown(RouteView route) {

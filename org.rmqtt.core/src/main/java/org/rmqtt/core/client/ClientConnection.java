@@ -1,5 +1,6 @@
 package org.rmqtt.core.client;
 
+import org.rmqtt.core.log.ProposalWindow;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -149,7 +150,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return subscribes;
     }
 
-    ConnectLimits limits() {
+    ProposalWindow proposals() { return contexts.proposals(); }
+
+ConnectLimits limits() {
         return contexts.limits();
     }
 
@@ -538,6 +541,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         state = State.CLOSED;
         account.cancel();
         contexts.connections(context.loop()).remove(this);
+subscribes.onClosed();
         context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("Client {} at {} disconnected: {}", name(), remote(), detail);
     }

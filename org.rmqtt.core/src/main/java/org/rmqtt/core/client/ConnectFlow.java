@@ -304,6 +304,10 @@ final class ConnectFlow {
     }
 
     private void checkSession() {
+        contexts.largeSessions().pace(client, info, this::checkSubscriptions);
+    }
+
+    private void checkSubscriptions() {
         if (connect.cleanStart()
                 || client.authorization().isOpen(Authorizer.Action.SUBSCRIBE)
                         && services().hooks().filterInterceptors().isEmpty()
@@ -379,7 +383,7 @@ final class ConnectFlow {
             if (!settled) {
                 services.cluster().beginClaim(connection.id());
             }
-            sessionClaim.submit(reserved);
+            sessionClaim.submit(info, reserved);
         } else {
             client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the memory limit for client state is reached"));

@@ -6,6 +6,8 @@ enum Hold {
     ANSWER,
     /** Plug-ins subscribe the client. */
     AUTO_SUBSCRIPTION,
+    /** Its SUBSCRIBE and UNSUBSCRIBE packets wait for the log. */
+    COMMANDS,
     /** Another loop lags behind. */
     CONGESTION,
     /** Other nodes have not accepted what the client sent. */

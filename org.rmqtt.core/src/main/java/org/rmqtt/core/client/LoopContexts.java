@@ -7,6 +7,7 @@ import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.throttle.ThrottleReporter;
+import org.rmqtt.core.log.ProposalWindow;
 import org.rmqtt.core.session.LoopContext;
 
 /** The contexts of all loops; takes in connections. */
@@ -16,6 +17,8 @@ public final class LoopContexts implements ConnectionGate {
     private final ConnectLimits limits;
     private final NodeAccess access;
     private final AdmissionWatch admissions = new AdmissionWatch();
+    private final LargeSessionPacer largeSessions = new LargeSessionPacer();
+    private final ProposalWindow proposals;
     private volatile IntPredicate busy = handshakes -> false;
 
     /** The connections in the order of their loops. */
@@ -24,6 +27,7 @@ public final class LoopContexts implements ConnectionGate {
         this.all = connections.stream().map(LoopConnections::context).toArray(LoopContext[]::new);
         this.connections = connections.toArray(LoopConnections[]::new);
         this.limits = limits;
+        this.proposals = new ProposalWindow(all[0].env().batchLimit(ProposalWindow.CAPACITY));
     }
 
     @Override
@@ -52,6 +56,14 @@ public final class LoopContexts implements ConnectionGate {
 
     LoopConnections connections(SessionLoop loop) {
         return connections[loop.index()];
+    }
+
+    ProposalWindow proposals() {
+        return proposals;
+    }
+
+    LargeSessionPacer largeSessions() {
+        return largeSessions;
     }
 
     ConnectLimits limits() {

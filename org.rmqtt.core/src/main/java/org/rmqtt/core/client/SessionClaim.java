@@ -6,6 +6,8 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.core.log.ProposalWindow;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionRegistry;
@@ -46,6 +48,9 @@ final class SessionClaim {
     /** Of the state budget, while the claim is in flight. */
     private long reservedBytes;
 
+    /** Set while the claim waits for its turn. */
+    private ProposalWindow.@Nullable Permit awaited;
+
     private CommandReply.@Nullable Claimed granted;
     private @Nullable Session session;
     private boolean wasLeftBehind;
@@ -72,14 +77,64 @@ final class SessionClaim {
         return flow.resumes() && !wasLeftBehind && services().cluster().isLeftBehind(flow.name());
     }
 
-    /** Submits the claim. The reservation in the state budget is released with the reply. */
-    void submit(long reserved) {
+    /** Submits the claim in its turn. The reservation in the state budget is released with the reply. */
+    void submit(ClientInfo info, long reserved) {
         reservedBytes = reserved;
+        if (granted != null) {
+            resubmit();
+            return;
+        }
+        Command.Claim claim = flow.claimCommand(fence());
+        ProposalWindow.Permit permit = contexts.proposals()
+                .permit(client.context().delivery().routing().costOf(claim));
+        if (permit.acquire(info, () -> connection.loop().execute(this::onTurn))) {
+            propose(claim, permit::release);
+        } else {
+            awaited = permit;
+        }
+    }
+
+    private void onTurn() {
+        ProposalWindow.Permit permit = awaited;
+        if (flow.isClosed() || connection.isAbandoned()) {
+            cancel();
+            connection.close(null);
+        } else if (permit != null) {
+            awaited = null;
+            propose(flow.claimCommand(fence()), permit::release);
+        }
+    }
+
+    private void cancel() {
+        if (awaited != null) {
+            awaited.release();
+            awaited = null;
+            releaseReservation();
+        }
+    }
+
+    private void releaseReservation() {
+        client.memory().state().release(reservedBytes);
+        reservedBytes = 0;
+    }
+
+    /** A claim that has had its turn is not queued again: it may have taken effect, and then must not be cancelled. */
+    private void resubmit() {
+        propose(flow.claimCommand(fence()), () -> {});
+    }
+
+    private void propose(Command.Claim claim, Runnable applied) {
         SessionLoop loop = connection.loop();
-        services().log().submit(flow.claimCommand(fence()), new ReplyHandler() {
+        services().log().submit(claim, new ReplyHandler() {
             @Override
             public void onReply(CommandReply reply) {
                 loop.execute(() -> onClaimReply(reply));
+                applied.run();
+            }
+
+            @Override
+            public void onApplied() {
+                applied.run();
             }
 
             // a claim that has waited for the next log is valid there, and must not be made twice
@@ -104,8 +159,7 @@ final class SessionClaim {
     }
 
     private void onClaimReply(CommandReply reply) {
-        client.memory().state().release(reservedBytes);
-        reservedBytes = 0;
+        releaseReservation();
         Reason refusal = reply instanceof CommandReply.Refused refused ? refused.reason() : null;
         if (reply instanceof CommandReply.Claimed claim) {
             granted = claim;
@@ -122,7 +176,7 @@ final class SessionClaim {
         } else if (refusal == Reason.NODE_NOT_UP && !isRetry) {
             // this node has lost its place in the cluster, and has closed the log until it has another one
             isRetry = true;
-            submit(0);
+            resubmit();
         } else if (refusal == Reason.OTHER_IDENTITY) {
             flow.refuse(new Refusal(ReasonCode.NOT_AUTHORIZED, "the client id belongs to another identity"));
         } else if (refusal == Reason.CONTESTED) {
@@ -144,7 +198,7 @@ final class SessionClaim {
             flow.refuse(SUPERSEDED);
         } else {
             seenIndex = now.appliedIndex();
-            submit(0);
+            resubmit();
         }
     }
 
@@ -159,7 +213,7 @@ final class SessionClaim {
             // the node has joined a cluster, which has imported the standalone claim without a session;
             // a session with that epoch would outrank all later claims
             flow.refuseIfWillImported();
-            submit(0);
+            resubmit();
             return;
         }
         boolean isOfLogBefore =
@@ -299,6 +353,7 @@ final class SessionClaim {
 
     /** The connection has closed before CONNACK. */
     void onClosed() {
+        cancel();
         if (session != null) {
             attach();
         }

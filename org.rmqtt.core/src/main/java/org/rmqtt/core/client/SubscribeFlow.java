@@ -55,6 +55,7 @@ final class SubscribeFlow {
     private final Session session;
     private final ConnectionPolicy policy;
     private final Authorization authorization;
+    private final SubscriptionPipeline pipeline;
     private final boolean v5;
 
     SubscribeFlow(ClientConnection client) {
@@ -64,7 +65,12 @@ final class SubscribeFlow {
         this.session = client.session();
         this.policy = client.client().connection().policy();
         this.authorization = client.authorization();
+        this.pipeline = new SubscriptionPipeline(client);
         this.v5 = client.isV5();
+    }
+
+    void onClosed() {
+        pipeline.close();
     }
 
     /** A SUBSCRIBE on its way; the places of {@link #wanted} in the packet are in {@link #places}. */
@@ -288,7 +294,7 @@ final class SubscribeFlow {
             return;
         }
         boolean everywhere = context.services().cluster().subscribeAckAll();
-        Subscribing.submitSubscribe(session, List.copyOf(pending.wanted), everywhere, reply -> {
+        pipeline.submit(new SubscriptionChange.Add(List.copyOf(pending.wanted), everywhere), reply -> {
             reservation.release();
             onSubscribed(pending, reply);
         });
@@ -354,7 +360,7 @@ final class SubscribeFlow {
         context.clientEvents().unsubscribeReceived(client.client(), packet.filters());
         List<String> filters =
                 packet.filters().stream().map(this::subscribedFor).toList();
-        Subscribing.submitUnsubscribe(session, filters, reply -> onUnsubscribed(packet, filters, reply));
+        pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(packet, filters, reply));
     }
 
     private String subscribedFor(String asked) {

@@ -9,6 +9,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
 import org.rmqtt.core.session.RetainedReplay;
@@ -41,7 +42,7 @@ public final class Subscribing {
                 done.complete(ReasonCode.QUOTA_EXCEEDED);
                 return;
             }
-            submitSubscribe(session, List.of(wanted), false, reply -> {
+            submitSubscribe(session, List.of(wanted), false, () -> {}, reply -> {
                 reservation.release();
                 then.accept(reply);
             });
@@ -62,7 +63,7 @@ public final class Subscribing {
                 done.complete(false);
             }
         };
-        session.loop().execute(() -> submitUnsubscribe(session, List.of(filter), then));
+        session.loop().execute(() -> submitUnsubscribe(session, List.of(filter), () -> {}, then));
         return done;
     }
 
@@ -70,16 +71,21 @@ public final class Subscribing {
      * Submits one command for some filters.
      *
      * @param everywhere whether the reply waits until every node has applied the command
+     * @param applied runs at least once, on any thread, when the log is done with the command
      * @param then gets the reply on the session's loop; it may {@link #replay} before newer messages go out
      */
     static void submitSubscribe(
-            Session session, List<Command.Filter> wanted, boolean everywhere, Consumer<CommandReply> then) {
+            Session session,
+            List<Command.Filter> wanted,
+            boolean everywhere,
+            Runnable applied,
+            Consumer<CommandReply> then) {
         SessionLoop loop = session.loop();
         SessionServices services = session.context().services();
         Command.Subscribe command = new Command.Subscribe(
                 services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), wanted, everywhere);
         Runnable end = EarlierMessages.await(session);
-        services.log().submit(command, reply -> {
+        submit(services, command, applied, reply -> {
             Runnable next = () -> {
                 then.accept(reply);
                 end.run();
@@ -93,12 +99,28 @@ public final class Subscribing {
     }
 
     /** Submits one command that ends some subscriptions; {@code then} gets the reply on the session's loop. */
-    static void submitUnsubscribe(Session session, List<String> filters, Consumer<CommandReply> then) {
+    static void submitUnsubscribe(
+            Session session, List<String> filters, Runnable applied, Consumer<CommandReply> then) {
         SessionServices services = session.context().services();
         Command.Unsubscribe command = new Command.Unsubscribe(
                 services.node(), session.clientId(), session.epoch(), session.nextCommandNumber(), filters);
         session.residence().markUnsubscribed();
-        services.log().submit(command, reply -> session.loop().execute(() -> then.accept(reply)));
+        submit(services, command, applied, reply -> session.loop().execute(() -> then.accept(reply)));
+    }
+
+    private static void submit(SessionServices services, Command command, Runnable applied, ReplyHandler then) {
+        services.log().submit(command, new ReplyHandler() {
+            @Override
+            public void onApplied() {
+                applied.run();
+            }
+
+            @Override
+            public void onReply(CommandReply reply) {
+                then.onReply(reply);
+                applied.run();
+            }
+        });
     }
 
     static ReasonCode refusalCode(CommandReply reply) {

@@ -129,7 +129,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
         this.probe = new CommitProbe(env, replica, parts.log());
-        parts.side().followLog(hub::applied, heartbeat::catchUp);
+        parts.side().followLog(hub::applied, hub.reports()::isAppliedEverywhere, heartbeat::catchUp);
         parts.side().setInboxes(standalone);
         RetainedCopies copies = new RetainedCopies(env, parts.retained(), parts.counters());
         hub.start(
@@ -582,6 +582,13 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
             standalone.read(state -> read.complete(reader.apply(state)));
         }
         return read;
+    }
+
+    /** Completes when the standalone log has applied all commands so far; any thread. */
+    public CompletableFuture<Void> flushStandaloneLog() {
+        CompletableFuture<Void> applied = new CompletableFuture<>();
+        standalone.read(state -> applied.complete(null));
+        return applied;
     }
 
     /** The cluster as this node sees it. */

@@ -116,9 +116,12 @@ final class StandaloneLog implements StandaloneState, Inboxes {
     }
 
     private void renewLog() {
-        log = new LocalLog(state, () -> parts.counters().add(Counter.COMMAND_BUSY), () -> persistence
-                .map(PersistentClients::awaited)
-                .orElse(null));
+        log = new LocalLog(
+                state,
+                cluster.thread,
+                parts.env().batchLimit(LocalLog.BUDGET),
+                () -> parts.counters().add(Counter.COMMAND_BUSY),
+                () -> persistence.map(PersistentClients::awaited).orElse(null));
         readable = state;
         isSealed = false;
     }

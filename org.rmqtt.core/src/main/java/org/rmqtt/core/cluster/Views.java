@@ -20,19 +20,19 @@ import org.rmqtt.state.Subscription;
 
 /** The shared state as operators see it. Read while nothing is applied. */
 public final class Views {
-    static final Comparator<RouteView> ORDER = Comparator.comparing(RouteView::filter)
+    /** The order in which operators see subscriptions. */
+    public static final Comparator<RouteView> ORDER = Comparator.comparing(RouteView::filter)
             .thenComparing(RouteView::clientId)
             .thenComparing(RouteView::text);
 
     private Views() {}
 
-    /** The subscriptions of one client, by filter. */
+    /** The subscriptions of one client, unsorted: each CONNECT may ask, and the applier waits meanwhile. */
     public static List<RouteView> subscriptions(BrokerState state, String clientId) {
         List<RouteView> routes = new ArrayList<>();
         ClientRecord client = state.client(clientId);
         if (client != null) {
             addTo(client, routes::add);
-            routes.sort(ORDER);
         }
         return routes;
     }

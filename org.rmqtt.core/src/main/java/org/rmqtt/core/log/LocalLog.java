@@ -2,27 +2,35 @@ package org.rmqtt.core.log;
 
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandCost;
 import org.rmqtt.state.CommandReply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * A log of one node: a command is committed when it is submitted. Whoever submits while nobody applies becomes the
- * applier and applies what others submit meanwhile, so there is one applier at a time and nobody waits.
+ * applier and applies what others submit meanwhile, so there is one applier at a time and nobody waits. A submitter is
+ * usually an event loop, so it applies only a budget of work, and leaves the rest to a background thread.
  */
 public final class LocalLog implements StateLog {
     /** The most commands that wait; further ones are refused as busy. */
     public static final int MAX_WAITING = 100_000;
 
+    /** The {@link CommandCost} that a thread applies in one go. */
+    public static final int BUDGET = 8192;
+
     private static final Logger LOG = LoggerFactory.getLogger(LocalLog.class);
 
     private final BrokerState state;
+    private final Executor background;
+    private final int budget;
     private final Runnable onBusy;
     private final Supplier<Journal> keptIn;
     private final Queue<Entry> waiting = new ConcurrentLinkedQueue<>();
@@ -39,7 +47,9 @@ public final class LocalLog implements StateLog {
      * @param onBusy called for each command that is refused because too many wait
      * @param keptIn asked right after a command is applied: the journal that must have it before anybody hears of that, or null
      */
-    public LocalLog(BrokerState state, Runnable onBusy, Supplier<Journal> keptIn) {
+    public LocalLog(BrokerState state, Executor background, int budget, Runnable onBusy, Supplier<Journal> keptIn) {
+        this.background = background;
+        this.budget = budget;
         this.keptIn = keptIn;
         this.state = state;
         this.onBusy = onBusy;
@@ -88,9 +98,20 @@ public final class LocalLog implements StateLog {
 
     /** Applies until nothing waits. The count falls only after its entry is applied, so no second applier can start. */
     private void drain() {
+        drain(false);
+    }
+
+    private void drain(boolean isBackground) {
+        long spent = 0;
         do {
-            Entry entry = waiting.poll();
-            apply(entry);
+            boolean mustApply = isBackground && spent == 0;
+            Command next = waiting.element().command();
+            spent += next == null ? 1 : CommandCost.of(next, state);
+            if (spent > budget && !mustApply) {
+                background.execute(() -> drain(true));
+                return;
+            }
+            apply(waiting.remove());
         } while (count.decrementAndGet() != 0);
     }
 
@@ -116,6 +137,7 @@ public final class LocalLog implements StateLog {
         if (journal == null) {
             answer(entry, reply);
         } else {
+            entry.reply().onApplied();
             CommandReply later = reply;
             journal.whenKept(() -> answer(entry, later));
         }

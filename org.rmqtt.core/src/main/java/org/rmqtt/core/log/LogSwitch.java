@@ -61,6 +61,11 @@ public final class LogSwitch implements StateLog {
         return node;
     }
 
+    /** Whether commands are passed to a log now. */
+    public boolean isOpen() {
+        return target != null;
+    }
+
     /** A number that changes when the log behind this one is exchanged. */
     public int generation() {
         return generation;
@@ -93,6 +98,11 @@ public final class LogSwitch implements StateLog {
             @Override
             public void onSubmitted(int itsGeneration) {
                 reply.onSubmitted(itsGeneration);
+            }
+
+            @Override
+            public void onApplied() {
+                reply.onApplied();
             }
 
             @Override

@@ -14,6 +14,9 @@ public interface ReplyHandler {
     /** The command is being passed to the log of this {@linkplain LogSwitch#generation generation}; the last call counts. */
     default void onSubmitted(int generation) {}
 
+    /** The command has been applied, but its reply waits for the journal. */
+    default void onApplied() {}
+
     /** Asked on any thread just before the command is passed to a log. If true, it is refused as not applicable. */
     default boolean isWithdrawn() {
         return false;

@@ -90,15 +90,25 @@ public final class AppliedReports {
         if (waits.isEmpty()) {
             return;
         }
-        long everywhere = Long.MAX_VALUE;
-        for (Map.Entry<Long, Long> node : applied.entrySet()) {
-            if (isHeard.test(node.getKey())) {
-                everywhere = Math.min(everywhere, node.getValue());
-            }
-        }
+        long everywhere = lowestApplied();
         while (!waits.isEmpty() && waits.peek().index() <= everywhere) {
             Wait done = waits.poll();
             done.loop().execute(done.then());
         }
+    }
+
+    /** Whether all responsive nodes have reported an index. */
+    public synchronized boolean isAppliedEverywhere(long index) {
+        return index <= lowestApplied();
+    }
+
+    private long lowestApplied() {
+        long lowest = Long.MAX_VALUE;
+        for (Map.Entry<Long, Long> node : applied.entrySet()) {
+            if (isHeard.test(node.getKey())) {
+                lowest = Math.min(lowest, node.getValue());
+            }
+        }
+        return lowest;
     }
 }

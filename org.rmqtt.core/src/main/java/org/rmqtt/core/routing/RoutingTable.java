@@ -19,6 +19,7 @@ import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
+import org.rmqtt.state.CommandCost;
 import org.rmqtt.state.InnerIds;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.state.Subscription;
@@ -153,6 +154,16 @@ public final class RoutingTable implements StateObserver {
     public boolean isSuperseded(String clientId, long epoch) {
         ClientRecord client = shown.client(clientId);
         return client == null || client.epoch() > epoch;
+    }
+
+    /** The record of a client, or null; any thread, where the record says so. */
+    public ClientRecord client(String clientId) {
+        return shown.client(clientId);
+    }
+
+    /** The estimated work of a command in the current state; any thread. */
+    public long costOf(Command command) {
+        return CommandCost.of(command, shown);
     }
 
     /** A client as a member of the group of a shared filter, on whatever node, or null; any thread. */

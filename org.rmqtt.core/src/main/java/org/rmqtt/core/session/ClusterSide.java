@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.core.env.Environment;
@@ -36,6 +37,7 @@ public final class ClusterSide {
     private volatile Inboxes inboxes = Inboxes.NONE;
     private volatile SessionFetcher fetcher;
     private volatile LongSupplier appliedIndex = () -> 0;
+    private volatile LongPredicate appliedEverywhere = index -> true;
     private volatile BooleanSupplier catchUp = () -> false;
 
     /** No cluster yet. */
@@ -106,8 +108,10 @@ public final class ClusterSide {
         return fetcher;
     }
 
-    /** Sets the sources of {@link #appliedIndex} and {@link #catchUp}. */
-    public void followLog(LongSupplier newAppliedIndex, BooleanSupplier newCatchUp) {
+    /** Sets the sources of {@link #appliedIndex}, {@link #isAppliedEverywhere} and {@link #catchUp}. */
+    public void followLog(
+            LongSupplier newAppliedIndex, LongPredicate newAppliedEverywhere, BooleanSupplier newCatchUp) {
+        appliedEverywhere = newAppliedEverywhere;
         appliedIndex = newAppliedIndex;
         catchUp = newCatchUp;
     }
@@ -130,6 +134,11 @@ public final class ClusterSide {
     /** The log index that the routing table reflects. */
     public long appliedIndex() {
         return appliedIndex.getAsLong();
+    }
+
+    /** Whether all responsive nodes are known to have applied a log index. */
+    public boolean isAppliedEverywhere(long index) {
+        return appliedEverywhere.test(index);
     }
 
     /** Suspends reading from clients until this node has applied all committed commands; false if it is in no Raft cluster. */

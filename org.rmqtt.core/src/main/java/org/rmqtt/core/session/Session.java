@@ -456,6 +456,11 @@ public final class Session implements LocalClient {
         subscriptions = count;
     }
 
+    /** The number of the last Subscribe or Unsubscribe of this epoch, or 0. */
+    public long commandNumber() {
+        return commandNumber;
+    }
+
     /** The number of the next Subscribe or Unsubscribe. */
     public long nextCommandNumber() {
         assert loop().isInside();

@@ -2,12 +2,14 @@ package org.rmqtt.state;
 
 import java.util.Collection;
 import java.util.List;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.packet.Will;
 
 /** What all nodes know of one client. Written by the applier only. */
 public final class ClientRecord {
     private final String clientId;
-    private SubscriptionSet subscriptions;
+    private volatile SubscriptionSet subscriptions;
+    volatile long routesIndex;
 
     // changes with every claim
     volatile Command.NodeRef owner;
@@ -54,6 +56,7 @@ public final class ClientRecord {
         if (!newOwner.equals(owner)) {
             formerSince = since;
             since = index;
+            routesIndex = index;
         }
         // first: who sees the new owner sees that, too
         epoch = index;
@@ -141,6 +144,23 @@ public final class ClientRecord {
     /** The subscription with this filter text, or null. */
     public Subscription subscription(String text) {
         return subscriptions == null ? null : subscriptions.get(text);
+    }
+
+    /** The options of the subscription with this filter text, or null; any thread. */
+    public SubscriptionOptions options(String text) {
+        SubscriptionSet current = subscriptions;
+        return current == null ? null : current.options(text);
+    }
+
+    /** The {@linkplain CommandCost cost} of moving or removing all subscriptions; any thread. */
+    public long subscriptionCost() {
+        SubscriptionSet current = subscriptions;
+        return current == null ? 0 : current.cost();
+    }
+
+    /** A node that has applied this index knows the owner and all subscriptions. No part of the state; any thread. */
+    public long routesIndex() {
+        return routesIndex;
     }
 
     /** Adds a subscription with a filter text that is not there yet. */

@@ -16,6 +16,7 @@ final class SubscriptionBook {
     }
 
     CommandReply subscribe(ClientRecord client, Command.Subscribe command) {
+        client.routesIndex = data.appliedIndex;
         List<Grant> grants = new ArrayList<>(command.filters().size());
         for (Command.Filter filter : command.filters()) {
             grants.add(subscribe(client, filter));
@@ -48,6 +49,7 @@ final class SubscriptionBook {
 
     /** Joins subscriptions without asking for limits; what is over a limit counts and blocks new ones. */
     void join(ClientRecord client, List<Command.Filter> filters, boolean silently) {
+        client.routesIndex = data.appliedIndex;
         for (Command.Filter wanted : filters) {
             Subscription existing = client.subscription(wanted.filter().text());
             if (existing != null) {

@@ -4,10 +4,13 @@ import java.util.AbstractCollection;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
+import org.rmqtt.api.mqtt.SubscriptionOptions;
 
 /**
  * The subscriptions of one client by the text of their filters, in the order in which they were made. It takes about
  * twelve bytes for each; a list of a few is searched from end to end, a longer one has an index of hashes.
+ *
+ * <p>The applier writes under the lock of this set, and reads without it. Other threads read under the lock.
  */
 final class SubscriptionSet extends AbstractCollection<Subscription> {
     private static final int[] NO_INDEX = {};
@@ -17,6 +20,7 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
     private Subscription[] slots = new Subscription[1];
     private int end;
     private int size;
+    private int textLength;
 
     /**
      * The places in {@link #slots} by hash, each plus one, below as many bits of the hash as there is room for, so that
@@ -34,20 +38,30 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         return place < 0 ? null : slots[place];
     }
 
+    synchronized SubscriptionOptions options(String text) {
+        Subscription found = get(text);
+        return found == null ? null : found.options();
+    }
+
+    synchronized long cost() {
+        return CommandCost.ofFilters(size, Integer.toUnsignedLong(textLength));
+    }
+
     /** Adds one whose text is not there yet. */
-    void append(Subscription subscription) {
+    synchronized void append(Subscription subscription) {
         if (end == slots.length) {
             pack(Math.max(size + 1, size + (size >> 1)));
         }
         slots[end++] = subscription;
         size++;
+        textLength += subscription.text().length();
         if (index.length > 0) {
             enter(subscription, end);
         }
     }
 
     /** Takes one out; null if it is not there. */
-    Subscription remove(String text) {
+    synchronized Subscription remove(String text) {
         int place = find(text);
         if (place < 0) {
             return null;
@@ -58,6 +72,7 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         }
         slots[place] = null;
         size--;
+        textLength -= text.length();
         if (size * 2 < end && end > FEW) {
             pack(size + (size >> 1) + 1);
         }

@@ -66,6 +66,7 @@ public final class SimClient {
     private final List<Delivery> deliveries = new ArrayList<>();
     private final List<Publication> publications = new ArrayList<>();
     private final Set<String> receivedTexts = new HashSet<>();
+    private final List<Integer> subAcks = new ArrayList<>();
     private final List<Visit> visits = new ArrayList<>();
     private QoS willQos;
     private int lastPacketId;
@@ -570,6 +571,16 @@ public final class SimClient {
         }
     }
 
+    /** Sends a SUBSCRIBE or UNSUBSCRIBE without waiting for earlier ones. It is no part of the {@link #subscriptionHistory}. */
+    public void pipeline(MqttPacket request) {
+        write(request, () -> {});
+    }
+
+    /** The packet identifiers of all SUBACKs. */
+    public List<Integer> subAcks() {
+        return subAcks;
+    }
+
     void onPacket(SimConnection from, MqttPacket packet) {
         if (from != connection || isDeaf) {
             return;
@@ -582,6 +593,7 @@ public final class SimClient {
         } else if (packet instanceof Publish publish) {
             onPublish(publish);
         } else if (packet instanceof SubAck ack) {
+            subAcks.add(ack.packetId());
             onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
         } else if (packet instanceof UnsubAck ack) {
             onSubscriptionAnswer(ack.reasons(), subscriptions::onUnsubAck);
