@@ -99,6 +99,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
             server = transports.server(bind, service, new HelloCheck(this::settings, refusals));
         } catch (IOException e) {
             answering.shutdownNow();
+            transports.close(CLOSE_MILLIS);
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new IOException(
                     "failed to bind the inter-node port " + settings.bind() + ": " + cause.getMessage(), e);
@@ -136,10 +137,14 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         return transports.channel(address, transports.loop(lane), lookups);
     }
 
+    ManagedChannel newControlChannel(String address) {
+        return transports.channel(address, transports.controlLoop(), lookups);
+    }
+
     void schedule(Runnable task, long millis) {
         if (!closed) {
             try {
-                transports.loop(NO_LANE).schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
+                transports.controlLoop().schedule(() -> guarded(task), millis, TimeUnit.MILLISECONDS);
             } catch (RejectedExecutionException e) {
                 LOG.debug("Inter-node network is shutting down: {}", e.getMessage());
             }
@@ -303,5 +308,6 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
         outbound.clear();
         answering.shutdownNow();
         lookups.close();
+        transports.close(CLOSE_MILLIS);
     }
 }

@@ -6,19 +6,27 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The connections to one address: one for each lane of a session loop, on that loop, so that a frame is written by the
- * thread that made it, and one for everything else.
+ * The connections to one address. Each session loop has one for its messages, so that a frame is written by the thread that made it.
+ * Replication shares another. Heartbeats, probes and requests have the control connection, where they wait behind neither.
  */
 final class PeerChannels {
+    /** The core sends probes and heartbeats on the last two lanes. */
+    static final int FIRST_CONTROL_LANE = 254;
+
     private final ManagedChannel control;
+    private final ManagedChannel replication;
     private final List<ManagedChannel> lanes = new ArrayList<>();
+    private final List<ManagedChannel> all = new ArrayList<>();
 
     /** They connect when they are used. */
     PeerChannels(GrpcPeerNetwork network, String address) {
-        control = network.newChannel(address, GrpcPeerNetwork.NO_LANE);
+        control = network.newControlChannel(address);
+        replication = network.newChannel(address, GrpcPeerNetwork.NO_LANE);
         for (int lane = 0; lane < network.laneCount(); lane++) {
             lanes.add(network.newChannel(address, lane));
         }
+        all.addAll(List.of(control, replication));
+        all.addAll(lanes);
     }
 
     ManagedChannel control() {
@@ -26,19 +34,20 @@ final class PeerChannels {
     }
 
     ManagedChannel of(int lane) {
-        return lane < lanes.size() ? lanes.get(lane) : control;
+        if (lane >= FIRST_CONTROL_LANE) {
+            return control;
+        }
+        return lane < lanes.size() ? lanes.get(lane) : replication;
     }
 
     void shutdown() {
-        control.shutdownNow();
-        lanes.forEach(ManagedChannel::shutdownNow);
+        all.forEach(ManagedChannel::shutdownNow);
     }
 
     void awaitClosed(long millis) throws InterruptedException {
         long until = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
-        control.awaitTermination(millis, TimeUnit.MILLISECONDS);
-        for (ManagedChannel lane : lanes) {
-            lane.awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS);
+        for (ManagedChannel channel : all) {
+            channel.awaitTermination(until - System.nanoTime(), TimeUnit.NANOSECONDS);
         }
     }
 }

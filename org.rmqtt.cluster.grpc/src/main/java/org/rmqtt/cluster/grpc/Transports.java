@@ -9,9 +9,11 @@ import io.grpc.netty.NettyServerBuilder;
 import io.netty.channel.Channel;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
 import io.netty.channel.uring.IoUringServerSocketChannel;
@@ -19,6 +21,7 @@ import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
@@ -32,12 +35,13 @@ import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.tls.SecretTls;
 
-/** Builds servers and channels on the session loops. */
+/** Builds servers and channels on the session loops, and control channels on a thread that no client can keep busy. */
 final class Transports {
     private static final int FLOW_WINDOW_BYTES = 4 * 1024 * 1024;
     private static final int MOST_BYTES = PeerNetwork.MAX_FRAME_BYTES + 1024;
 
     private final SessionLoops loops;
+    private final EventLoopGroup control;
     private final Class<? extends ServerChannel> serverType;
     private final Class<? extends Channel> clientType;
     private final SslContext serverTls;
@@ -73,6 +77,17 @@ final class Transports {
                 clientType = NioSocketChannel.class;
             }
         }
+        control = new MultiThreadIoEventLoopGroup(
+                1, new DefaultThreadFactory("rmqtt-peer-control", true), NioIoHandler.newFactory());
+    }
+
+    EventLoop controlLoop() {
+        return control.next();
+    }
+
+    /** Stops the control thread, after its channels have closed. */
+    void close(long millis) {
+        control.shutdownGracefully(0, millis, TimeUnit.MILLISECONDS).awaitUninterruptibly(millis);
     }
 
     static ThreadFactory threads(String name) {
@@ -154,7 +169,7 @@ final class Transports {
         HostPort to = HostPort.of(address);
         NettyChannelBuilder builder = NettyChannelBuilder.forAddress(HostAlias.of(to.host()), to.port())
                 .eventLoopGroup(loop)
-                .channelType(clientType)
+                .channelType(loop == controlLoop() ? NioSocketChannel.class : clientType)
                 .directExecutor()
                 .offloadExecutor(lookups.threads())
                 .nameResolverFactory(PeerName.factory(address, lookups))

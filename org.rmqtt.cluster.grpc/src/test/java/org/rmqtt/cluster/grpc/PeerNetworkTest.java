@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Settings;
+import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.test.support.Ports;
 
 class PeerNetworkTest {
@@ -40,6 +41,21 @@ class PeerNetworkTest {
             assertThat(two.frames)
                     .containsExactlyElementsOf(IntStream.range(0, 5000).boxed().toList());
             assertThat(one.events).contains("open 2/0", "open 2/3");
+        }
+    }
+
+    @Test
+    void sendsHeartbeatsWhileAllSessionLoopsAreBusy() throws IOException {
+        try (Node one = new Node(settings(1, addresses));
+                Node two = new Node(settings(2, addresses))) {
+            CompletableFuture<Void> work = new CompletableFuture<>();
+            one.loops.all().forEach(loop -> loop.execute(work::join));
+            try {
+                one.send(2, PeerHub.HEARTBEAT_LANE, 7);
+                until("the heartbeat has arrived", () -> two.frames.contains(7));
+            } finally {
+                work.complete(null);
+            }
         }
     }
 

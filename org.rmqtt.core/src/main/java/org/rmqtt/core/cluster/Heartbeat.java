@@ -22,7 +22,11 @@ final class Heartbeat {
     /** The time may be lowered while nodes run, here or at another node first: then a beat must not be far off. */
     private static final long LONGEST_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** A loop that lags for so long is stuck rather than busy: the node stops its heartbeats, so that its sessions fail over. */
+    private static final long STUCK_MILLIS = 60_000;
+
     private final Cluster cluster;
+    private final LoopProbe loops;
     private final Reconciler reconciler;
     private final Isolation isolation;
     private long lastQuorumNanos;
@@ -36,6 +40,7 @@ final class Heartbeat {
     Heartbeat(Cluster cluster, Reconciler reconciler) {
         this.cluster = cluster;
         this.reconciler = reconciler;
+        this.loops = new LoopProbe(cluster.parts.loops());
         this.twoCopiesNanos = cluster.parts.env().nanoTime();
         this.isolation = new Isolation(cluster);
         cluster.replica.beforeEntry(isolation::check);
@@ -61,7 +66,9 @@ final class Heartbeat {
         }
         try {
             OptionalLong unreached = cluster.liveness.giveWay(log.status(), timeout);
-            tell(Math.max(AbsentLog.millisLeft(update), log.status().isRestarting() ? timeout / 1_000_000 : 0));
+            if (checkLoops()) {
+                tell(Math.max(AbsentLog.millisLeft(update), log.status().isRestarting() ? timeout / 1_000_000 : 0));
+            }
             unreached.ifPresent(node -> {
                 LOG.warn("Node {} is alive, but its Raft port is unreachable from here; transferring leadership", node);
                 log.stepDown();
@@ -98,6 +105,17 @@ final class Heartbeat {
             LOG.error("Periodic cluster health check failed", e);
         }
         cluster.thread.schedule(() -> beat(member), intervalMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Returns false if a session loop is stuck. */
+    private boolean checkLoops() {
+        long lag = loops.lagMillis(intervalMillis());
+        if (lag > 0 && lag < STUCK_MILLIS) {
+            cluster.liveness.onLoopLag();
+        } else if (lag >= STUCK_MILLIS && lag - intervalMillis() < STUCK_MILLIS) {
+            LOG.warn("A session loop has been unresponsive for {} ms; sending no heartbeats until it recovers", lag);
+        }
+        return lag < STUCK_MILLIS;
     }
 
     long intervalMillis() {

@@ -44,6 +44,7 @@ final class Liveness implements StateObserver {
 
     private volatile PeerLimit peerLimit = PeerLimit.NONE;
     private volatile long joinedNanos;
+    private volatile long loopLagNanos;
 
     private record Heard(long nanos, Set<Long> reachable) {}
 
@@ -51,6 +52,16 @@ final class Liveness implements StateObserver {
         this.ownNode = ownNode;
         this.hub = hub;
         this.joinedNanos = hub.env().nanoTime();
+        this.loopLagNanos = joinedNanos;
+    }
+
+    /** A session loop of this node lags. Heartbeats may be waiting in its sockets, so their absence is no evidence. */
+    void onLoopLag() {
+        loopLagNanos = hub.env().nanoTime();
+    }
+
+    private boolean misses(long node, long timeoutNanos) {
+        return !hears(node, timeoutNanos) && !isYoung(loopLagNanos, timeoutNanos / 2);
     }
 
     /** Everybody is given one detection time from now on. */
@@ -111,7 +122,7 @@ final class Liveness implements StateObserver {
     /** Tells all nodes that this one is alive. */
     void tell(HeartbeatProto.Builder heartbeat, long timeoutNanos) {
         for (NodeRef peer : hub.peers()) {
-            if (hears(peer.id(), timeoutNanos)) {
+            if (!misses(peer.id(), timeoutNanos)) {
                 heartbeat.addReachable(peer.id());
             }
         }
@@ -195,7 +206,7 @@ final class Liveness implements StateObserver {
     /** Whether a majority of those that this node can ask, itself included, has not heard of a node. */
     private boolean isDeafTo(long node, long timeoutNanos) {
         int voters = 1;
-        int against = hears(node, timeoutNanos) ? 0 : 1;
+        int against = misses(node, timeoutNanos) ? 1 : 0;
         for (NodeRef peer : hub.peers()) {
             Heard view = heard.get(peer.id());
             if (peer.id() != node && view != null && view.reachable() != null && hears(peer.id(), timeoutNanos)) {

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -52,9 +51,6 @@ public final class StateReplica implements StateMachine, StateLog {
     /** The least time between two complaints about the clock: one minute. */
     private static final long AHEAD_PAUSE = 60_000_000_000L;
 
-    /** How many past digests are kept to compare with those of other nodes. */
-    private static final int DIGESTS = 4096;
-
     private final long instance;
     private final Environment env;
     private final AtomicLong lost = new AtomicLong();
@@ -63,7 +59,7 @@ public final class StateReplica implements StateMachine, StateLog {
     private final Map<Long, Pending> pending = new ConcurrentHashMap<>();
     private final Set<Long> repeated = ConcurrentHashMap.newKeySet();
     private final Object lock = new Object();
-    private final long[] digests = new long[DIGESTS];
+    private final DigestHistory digests = new DigestHistory();
     private final List<Answer> answers = new ArrayList<>();
     private long aheadSaid;
     private volatile long applied;
@@ -122,17 +118,12 @@ public final class StateReplica implements StateMachine, StateLog {
 
     /** Where this node is and what its digest is there. */
     public long[] position() {
-        synchronized (lock) {
-            return new long[] {state.appliedIndex(), state.digest()};
-        }
+        return digests.position();
     }
 
     /** Whether this node has had another digest at an index than another node says. */
     public boolean contradicts(long index, long digest) {
-        synchronized (lock) {
-            long known = digests[(int) index & DIGESTS - 1];
-            return index > 0 && index <= applied && index > applied - DIGESTS && known != 0 && known != digest;
-        }
+        return digests.contradicts(index, digest);
     }
 
     /** Does something before the commands of each log entry are applied, without a lock; the applier. */
@@ -192,7 +183,7 @@ public final class StateReplica implements StateMachine, StateLog {
                 throw new IllegalStateException("failed to apply the command at index " + index, e);
             }
             applied = index;
-            digests[(int) index & DIGESTS - 1] = state.digest();
+            digests.add(index, state.digest());
         }
         if (entry != null && entry.instance() == instance) {
             answers.add(new Answer(entry, reply));
@@ -289,7 +280,7 @@ public final class StateReplica implements StateMachine, StateLog {
             restored.dateSubscriptions(before);
             state = restored;
             applied = restored.appliedIndex();
-            Arrays.fill(digests, 0);
+            digests.restart(applied, state.digest());
             restored.observe(observer);
             if (watcher != null) {
                 watcher.replaced(before, restored);
@@ -345,7 +336,7 @@ public final class StateReplica implements StateMachine, StateLog {
             isRewound |= applied > 0;
             state = new BrokerState(observer);
             applied = 0;
-            Arrays.fill(digests, 0);
+            digests.restart(applied, state.digest());
             if (watcher != null) {
                 watcher.replaced(before, state);
             }
