@@ -2,6 +2,7 @@ package org.rmqtt.core.client;
 
 import java.util.ArrayDeque;
 import org.rmqtt.api.packet.MqttPacket;
+import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.delivery.Ticket;
 
 /**
@@ -11,9 +12,13 @@ import org.rmqtt.core.delivery.Ticket;
 final class Acknowledgements {
     private static final int MAX_WAITING = 4096;
 
+    /** What one publisher may put ahead of others in the journal and on the way to replicas. */
+    private static final int MAX_BYTES = 4 * 1024 * 1024;
+
     private final ClientConnection client;
 
     private ArrayDeque<Waiting> waiting;
+    private int bytes;
     private boolean held;
 
     private record Waiting(MqttPacket packet, int packetId, Ticket ticket) {
@@ -49,9 +54,18 @@ final class Acknowledgements {
         if (ticket != null) {
             ticket.whenDone(this::drain);
         }
-        if (waiting.size() >= MAX_WAITING && !held) {
-            held = true;
-            client.hold(Hold.ACKNOWLEDGEMENT);
+        updateHold();
+    }
+
+    /** Counts the bytes of a message until its ticket is done. Small messages are bounded by their number. */
+    void trackBytes(int size, Ticket ticket) {
+        if (size > MAX_BYTES / MAX_WAITING) {
+            bytes += size;
+            ticket.whenDone(() -> {
+                bytes -= size;
+                updateHold();
+            });
+            updateHold();
         }
     }
 
@@ -63,7 +77,16 @@ final class Acknowledgements {
                 client.connection().send(next.packet());
             }
         }
-        if (held && waiting.size() < MAX_WAITING / 2) {
+        updateHold();
+    }
+
+    private void updateHold() {
+        int count = waiting == null ? 0 : waiting.size();
+        if (!held && (count >= MAX_WAITING || bytes >= MAX_BYTES)) {
+            held = true;
+            client.hold(Hold.ACKNOWLEDGEMENT);
+            client.context().services().throttled().report(client.client(), ThrottleReason.PUBLISH_VOLUME);
+        } else if (held && count < MAX_WAITING / 2 && bytes < MAX_BYTES) {
             held = false;
             client.release(Hold.ACKNOWLEDGEMENT);
         }

@@ -1,6 +1,5 @@
 package org.rmqtt.core.client;
 
-import org.rmqtt.core.log.ProposalWindow;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
@@ -30,6 +29,7 @@ import org.rmqtt.api.tenant.TenantDecision;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.budget.WorkAccount;
+import org.rmqtt.core.log.ProposalWindow;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.MemoryBudget;
@@ -109,6 +109,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private boolean connectedWithoutExpiry;
     private WorkAccount account;
     private PublishFlow publishes;
+    private PublishBackpressure backpressure;
     private SubscribeFlow subscribes;
     private EnhancedAuthFlow authentication;
 
@@ -146,13 +147,23 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         return publishes;
     }
 
+    /** Created on first use, since most connections never need it. */
+    PublishBackpressure backpressure() {
+        if (backpressure == null) {
+            backpressure = new PublishBackpressure(this, contexts.connections(context.loop()));
+        }
+        return backpressure;
+    }
+
     SubscribeFlow subscribes() {
         return subscribes;
     }
 
-    ProposalWindow proposals() { return contexts.proposals(); }
+    ProposalWindow proposals() {
+        return contexts.proposals();
+    }
 
-ConnectLimits limits() {
+    ConnectLimits limits() {
         return contexts.limits();
     }
 
@@ -541,7 +552,7 @@ ConnectLimits limits() {
         state = State.CLOSED;
         account.cancel();
         contexts.connections(context.loop()).remove(this);
-subscribes.onClosed();
+        subscribes.onClosed();
         context.clientEvents().disconnected(client, reason, detail);
         LOG.atDebug().addKeyValue(CLIENT_ID, name()).log("Client {} at {} disconnected: {}", name(), remote(), detail);
     }

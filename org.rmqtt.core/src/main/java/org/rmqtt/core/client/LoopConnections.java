@@ -16,6 +16,8 @@ public final class LoopConnections {
 
     private final LoopContext context;
     private final List<ClientConnection> connections = new ArrayList<>();
+    private final BackpressureWaits congestionWaits;
+    private final BackpressureWaits storageWaits;
     private volatile boolean stopped;
     private Arrival lastTick;
     /** The last tick before the latest pause of this loop; null if there has been none. */
@@ -28,6 +30,8 @@ public final class LoopConnections {
     /** The connections of the loop of a context; {@link #start} begins the ticks. */
     public LoopConnections(LoopContext context) {
         this.context = context;
+        this.congestionWaits = new BackpressureWaits(context.loop(), PublishBackpressure.CONGESTION_POLL_MILLIS);
+        this.storageWaits = new BackpressureWaits(context.loop(), PublishBackpressure.STORAGE_POLL_MILLIS);
         this.lastTick = now();
         this.lastAdmission = lastTick;
     }
@@ -44,6 +48,14 @@ public final class LoopConnections {
 
     LoopContext context() {
         return context;
+    }
+
+    BackpressureWaits congestionWaits() {
+        return congestionWaits;
+    }
+
+    BackpressureWaits storageWaits() {
+        return storageWaits;
     }
 
     void add(ClientConnection connection) {

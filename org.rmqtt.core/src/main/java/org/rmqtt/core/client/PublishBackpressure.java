@@ -1,99 +1,125 @@
 package org.rmqtt.core.client;
 
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.PersistenceTracker;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 
-/** Stops reading from a publisher while the journal, the memory, another loop or another node cannot keep up. On the session's loop. */
+/**
+ * Stops reading from a publisher while the journal, the memory, another loop or another node cannot keep up. A publisher may first
+ * exceed the limit by a small allowance, so a light one is not paused for the load of others. Confined to the session's loop.
+ */
 final class PublishBackpressure {
-    private static final long CONGESTION_POLL_MILLIS = 1;
-    private static final long STORAGE_POLL_MILLIS = 100;
+    static final long CONGESTION_POLL_MILLIS = 1;
+    static final long STORAGE_POLL_MILLIS = 5;
+
     private static final long QUEUE_POLL_MILLIS = 20;
-    private static final long MEMORY_POLL_MILLIS = 5;
 
-    /** A publisher waits at most one second for memory, since others may never release it. */
-    private static final int MAX_MEMORY_POLLS = 200;
+    /** Others may never release the memory. */
+    private static final long MAX_MEMORY_WAIT_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-    private PublishBackpressure() {}
+    private static final int ALLOWANCE_BYTES = 32 * 1024;
+    private static final int MIN_MESSAGE_BYTES = 1024;
 
-    /** Pauses until the journal has space. */
-    static void awaitStorage(ClientConnection client) {
-        client.hold(Hold.STORAGE);
-        pollStorage(client, 0);
+    /** A publisher that has exceeded its allowance gets none for this long, which leaves the loop's reserve to others. */
+    private static final long PENALTY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+    private final ClientConnection client;
+    private final LoopConnections loop;
+    private int borrowed;
+    private long penaltyEndNanos;
+
+    PublishBackpressure(ClientConnection client, LoopConnections loop) {
+        this.client = client;
+        this.loop = loop;
+        this.penaltyEndNanos = client.context().env().nanoTime();
     }
 
-    /** Pauses until the journal has space, and for a limited time until memory is free. */
-    static void awaitMemory(ClientConnection client) {
-        client.hold(Hold.STORAGE);
-        pollStorage(client, MAX_MEMORY_POLLS);
+    /** Waits until the journal has space. */
+    void awaitStorage(Message message) {
+        PersistenceTracker persistence = client.context().delivery().persistence();
+        awaitJournal(message, persistence.isUnwritable(), () -> !persistence.hasRoom());
     }
 
-    private static void pollStorage(ClientConnection client, int memoryPolls) {
-        later(client, memoryPolls > 0 ? MEMORY_POLL_MILLIS : STORAGE_POLL_MILLIS, () -> {
-            PersistenceTracker persistence = client.context().delivery().persistence();
-            if (persistence.hasRoom() && (memoryPolls == 0 || !persistence.isCrowded())) {
-                client.release(Hold.STORAGE);
-            } else {
-                pollStorage(client, Math.max(0, memoryPolls - 1));
-            }
-        });
+    /** Waits until the journal has space, and for a limited time until memory is free. */
+    void awaitMemory(Message message) {
+        PersistenceTracker persistence = client.context().delivery().persistence();
+        Environment env = client.context().env();
+        long since = env.nanoTime();
+        awaitJournal(
+                message,
+                false,
+                () -> !persistence.hasRoom()
+                        || (persistence.isCrowded() && env.nanoTime() - since < MAX_MEMORY_WAIT_NANOS));
     }
 
-    /** Pauses while retained messages outrun the journal, or while it is full and the message needs space. */
-    static void paceRetained(ClientConnection client, boolean needsSpace) {
-        pollRetained(client, needsSpace, false);
-    }
-
-    private static void pollRetained(ClientConnection client, boolean needsSpace, boolean isPaused) {
+    /** Waits while retained messages outrun the journal, or while it is full and the message needs space. */
+    void paceRetained(Message message, boolean needsSpace) {
         RetainedMessages retained = client.context().services().retained();
         boolean isFull = needsSpace && retained.isUnwritable();
-        if (client.isOpen() && (isFull || retained.isBacklogged())) {
-            client.hold(Hold.STORAGE);
-            later(
-                    client,
-                    isFull ? STORAGE_POLL_MILLIS : MEMORY_POLL_MILLIS,
-                    () -> pollRetained(client, needsSpace, true));
-        } else if (isPaused) {
-            client.release(Hold.STORAGE);
+        if (isFull || retained.isBacklogged()) {
+            awaitJournal(message, isFull, () -> (needsSpace && retained.isUnwritable()) || retained.isBacklogged());
+        }
+    }
+
+    private void awaitJournal(Message message, boolean isFull, BooleanSupplier isCongested) {
+        if (isFull || !borrow(message, loop.storageWaits(), isCongested)) {
+            pause(Hold.STORAGE, loop.storageWaits(), isCongested);
+        }
+    }
+
+    /** Waits until another loop or node has caught up. A message that takes more than a round of steps is never light. */
+    void awaitCongestion(Message message, long steps, Congestion congestion, Acknowledgements pending) {
+        BooleanSupplier isCongested = () -> congestion.holds(!pending.isEmpty());
+        if (steps > client.context().delivery().budget().roundSteps()
+                || !borrow(message, loop.congestionWaits(), isCongested)) {
+            client.context().counters().add(Counter.HANDOVER_CONGESTED);
+            pause(Hold.CONGESTION, loop.congestionWaits(), isCongested);
         }
     }
 
     /** Pauses until no full queue rejects a topic, and then runs an action; never if the connection ends first. */
-    static void awaitQueue(ClientConnection client, String topic, Runnable then) {
+    void awaitQueue(String topic, Runnable then) {
         client.hold(Hold.FULL_QUEUE);
-        later(client, QUEUE_POLL_MILLIS, () -> {
-            if (!client.isOpen()) {
-                return;
-            }
-            if (client.context().delivery().isRejected(topic)) {
-                awaitQueue(client, topic, then);
-            } else {
-                client.release(Hold.FULL_QUEUE);
-                then.run();
-            }
-        });
+        client.context().loop().schedule(() -> pollQueue(topic, then), QUEUE_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    /** Pauses until another loop or node has caught up. */
-    static void awaitCongestion(ClientConnection client, Congestion congestion, Acknowledgements pending) {
-        client.context().counters().add(Counter.HANDOVER_CONGESTED);
-        client.hold(Hold.CONGESTION);
-        pollCongestion(client, congestion, pending);
+    private void pollQueue(String topic, Runnable then) {
+        if (!client.isOpen()) {
+            return;
+        }
+        if (client.context().delivery().isRejected(topic)) {
+            awaitQueue(topic, then);
+        } else {
+            client.release(Hold.FULL_QUEUE);
+            then.run();
+        }
     }
 
-    private static void pollCongestion(ClientConnection client, Congestion congestion, Acknowledgements pending) {
-        later(client, CONGESTION_POLL_MILLIS, () -> {
-            if (congestion.holds(!pending.isEmpty())) {
-                pollCongestion(client, congestion, pending);
-            } else {
-                client.release(Hold.CONGESTION);
-            }
-        });
+    private boolean borrow(Message message, BackpressureWaits waits, BooleanSupplier isCongested) {
+        long now = client.context().env().nanoTime();
+        if (now - penaltyEndNanos < 0) {
+            return false;
+        }
+        int bytes = Math.max(MIN_MESSAGE_BYTES, Weight.of(message));
+        if (borrowed + bytes > ALLOWANCE_BYTES) {
+            penaltyEndNanos = now + PENALTY_NANOS;
+            client.context().services().throttled().report(client.client(), ThrottleReason.PUBLISH_VOLUME);
+            return false;
+        }
+        boolean isLent = waits.lend(bytes, isCongested, () -> borrowed -= bytes);
+        borrowed += isLent ? bytes : 0;
+        return isLent;
     }
 
-    private static void later(ClientConnection client, long millis, Runnable task) {
-        client.context().loop().schedule(task, millis, TimeUnit.MILLISECONDS);
+    private void pause(Hold reason, BackpressureWaits waits, BooleanSupplier isCongested) {
+        client.hold(reason);
+        waits.await(() -> client.isOpen() && isCongested.getAsBoolean(), () -> client.release(reason));
     }
 }

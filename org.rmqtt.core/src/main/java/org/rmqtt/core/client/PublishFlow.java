@@ -321,7 +321,7 @@ final class PublishFlow {
             if (v5) {
                 routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "a queue for this topic is full");
             } else {
-                PublishBackpressure.awaitQueue(client, message.topic(), () -> accept(allowed, qos, packetId, NOW));
+                client.backpressure().awaitQueue(message.topic(), () -> accept(allowed, qos, packetId, NOW));
             }
             return;
         }
@@ -334,9 +334,9 @@ final class PublishFlow {
                 return;
             }
             // this one is acknowledged when there is room again; the next one is not read before
-            PublishBackpressure.awaitStorage(client);
+            client.backpressure().awaitStorage(message);
         } else if (qos != QoS.AT_MOST_ONCE && persistence.isCrowded()) {
-            PublishBackpressure.awaitMemory(client);
+            client.backpressure().awaitMemory(message);
         }
         if (qos == QoS.EXACTLY_ONCE) {
             session.unreleased().add(packetId);
@@ -362,7 +362,7 @@ final class PublishFlow {
             routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, refusal.text());
             return false;
         }
-        PublishBackpressure.paceRetained(client, !v5 && isAcknowledged && message.payload().length > 0);
+        client.backpressure().paceRetained(message, !v5 && isAcknowledged && message.payload().length > 0);
         return true;
     }
 

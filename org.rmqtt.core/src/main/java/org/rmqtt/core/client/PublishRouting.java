@@ -14,6 +14,7 @@ import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.journal.MessageHeader;
+import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.LoopContext;
 import org.rmqtt.core.session.Session;
@@ -22,6 +23,8 @@ import org.rmqtt.core.session.Session;
 final class PublishRouting {
     /** With more subscribers than this, a throttled publisher is reported for its fan-out rather than for its rate. */
     private static final long MIN_FAN_OUT = 16;
+    /** From this size on, even a retained message of QoS 0 is in flight until it is persisted. */
+    private static final int LARGE_RETAINED_BYTES = 16 * 1024;
 
     private final ClientConnection client;
     private final LoopContext context;
@@ -87,15 +90,23 @@ final class PublishRouting {
                 work > MIN_FAN_OUT * Steps.ofDelivery(message) ? ThrottleReason.FAN_OUT : ThrottleReason.PACKET_FLOOD);
         ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
         Ticket ticket = routed.ticket();
-        if (qos != QoS.AT_MOST_ONCE && message.retain()) {
+        if (message.retain() && (qos != QoS.AT_MOST_ONCE || message.payload().length >= LARGE_RETAINED_BYTES)) {
             ticket = context.delivery().persistence().awaitJournal(ticket);
         }
         if (qos == QoS.EXACTLY_ONCE) {
             ticket = session.inbox().received().routed(packetId, routed.picked(), ticket);
         }
         acknowledge(qos, packetId, reason, null, ticket);
+        trackInFlight(message, ticket);
         if (congestion.holds(!acknowledgements.isEmpty())) {
-            PublishBackpressure.awaitCongestion(client, congestion, acknowledgements);
+            client.backpressure().awaitCongestion(message, work, congestion, acknowledgements);
+        }
+    }
+
+    /** Counts a message towards the bytes that this connection has in flight, until its ticket is done. */
+    void trackInFlight(Message message, @Nullable Ticket ticket) {
+        if (ticket != null && !ticket.isDone()) {
+            acknowledgements.trackBytes(Weight.of(message), ticket);
         }
     }
 

@@ -82,7 +82,7 @@ public final class LaneSet implements Forwarder {
     /** Lanes to lives that have ended unseen, or have left, until clients have been followed and nothing is being routed. */
     private final Map<NodeRef, OutLane> replaced = new HashMap<>();
 
-    /** The full lanes that messages have met since {@link #takeCongestion}. */
+    /** The congested lanes that messages have met since {@link #takeCongestion}. */
     private final Set<OutLane> congested = new LinkedHashSet<>();
 
     /** Whether a retained message has met a full {@link RetainedQuorum} since then. */
@@ -312,7 +312,7 @@ public final class LaneSet implements Forwarder {
             return null;
         }
         OutLane lane = openLane(peer);
-        if (lane.isFull() && message.qos() == QoS.AT_MOST_ONCE) {
+        if (message.qos() == QoS.AT_MOST_ONCE && !lane.admit(message)) {
             counters.add(Counter.DROPPED_LANE_FULL);
             congested.add(lane);
             return null;
@@ -380,7 +380,7 @@ public final class LaneSet implements Forwarder {
             item.ticket().add();
         }
         lane.add(item);
-        if (lane.isFull() || lane.hasTooManyParked()) {
+        if (lane.isCongested() || lane.hasTooManyParked()) {
             congested.add(lane);
         }
         if (!lane.isLingering()) {
@@ -419,7 +419,7 @@ public final class LaneSet implements Forwarder {
         }
         List<OutLane> met = List.copyOf(congested);
         congested.clear();
-        return awaitsAcks -> met.stream().anyMatch(lane -> lane.isFull() || awaitsAcks && lane.hasTooManyParked());
+        return awaitsAcks -> met.stream().anyMatch(lane -> lane.isCongested() || awaitsAcks && lane.hasTooManyParked());
     }
 
     /** Whether the lane to a node takes no more for now. */

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.state.Command.NodeRef;
@@ -25,13 +26,21 @@ import org.rmqtt.wire.PickProto;
  * what is for sessions with copies, and what is sent to it stays in this bounded buffer.
  */
 final class OutLane {
-    /** From this many items or bytes under way publishers are not read, and QoS 0 messages are dropped. */
+    /** From this many items or bytes under way publishers are not read, and QoS 0 messages beyond a reserve are dropped. */
     static final int MAX_ITEMS = 16_384;
 
     static final long MAX_BYTES = 64L * 1024 * 1024;
 
     /** With so many bytes a lane is full if all lanes of the node have more than their part of the memory. */
     private static final long FREE_BYTES = 1024 * 1024;
+
+    /** A full lane still accepts so many bytes of small QoS 0 messages: their publishers are rarely the ones that filled it. */
+    static final int RESERVE_BYTES = 2 * 1024 * 1024;
+
+    private static final int SMALL_BYTES = 32 * 1024;
+
+    /** A node that is silent for longer has probably failed. Its messages are then buffered until the lane is full. */
+    private static final long MAX_PACED_SILENCE_NANOS = 750_000_000L;
 
     private static final long FIRST_RESEND_NANOS = 1_000_000_000L;
     private static final long NO_PROBE = 0;
@@ -45,6 +54,7 @@ final class OutLane {
     private final KeptPicks kept;
     private final LoopMemory memory;
     private final FrameLinger linger;
+    private final LaneWindow window;
     private final Deque<Outgoing> unsent = new ArrayDeque<>();
     private final Deque<Outgoing> sent = new ArrayDeque<>();
     private final Deque<Long> frames = new ArrayDeque<>();
@@ -56,6 +66,7 @@ final class OutLane {
     private final Set<PickProto> rerouted = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private long parkedBytes;
+    private int reserveUsed;
     private long retainedDeferred;
     private long firstSent = 1;
     private long bytes;
@@ -93,6 +104,7 @@ final class OutLane {
         this.linger = new FrameLinger(hub.loop(PeerHub.loopOf(lane)), hub.env(), this::flush);
         this.stream = hub.env().randomLong();
         this.progressNanos = hub.env().nanoTime();
+        this.window = new LaneWindow(progressNanos);
     }
 
     NodeRef peer() {
@@ -124,6 +136,25 @@ final class OutLane {
 
     boolean isFull() {
         return isOverLimit(unsent.size() + sent.size(), bytes - parkedBytes, memory);
+    }
+
+    /** Whether publishers have to slow down. */
+    boolean isCongested() {
+        return isFull()
+                || window.isExceededBy(unsent.size() + sent.size(), bytes - parkedBytes)
+                        && !isSilent(hub.env().nanoTime(), MAX_PACED_SILENCE_NANOS);
+    }
+
+    /** Whether there is room for a message that may be dropped. */
+    boolean admit(Message message) {
+        if (!isFull()) {
+            reserveUsed = 0;
+            return true;
+        }
+        int size = Outgoing.sizeOf(message);
+        boolean fits = size <= SMALL_BYTES && reserveUsed + size <= RESERVE_BYTES;
+        reserveUsed += fits ? size : 0;
+        return fits;
     }
 
     /** Parked items have the same limits, of their own. */
@@ -208,6 +239,7 @@ final class OutLane {
         long upTo = isAdjacent ? Math.max(ack.acknowledged, ack.rangeLast) : ack.acknowledged;
         if (upTo >= firstSent || hasDeliveredAll()) {
             progressNanos = hub.env().nanoTime();
+            window.advance(progressNanos);
             resendAfterNanos = FIRST_RESEND_NANOS;
             suspected = false;
         }
@@ -222,6 +254,7 @@ final class OutLane {
         while (firstSent <= upTo && !sent.isEmpty()) {
             long number = firstSent++;
             Outgoing item = sent.poll();
+            window.onAccepted(item.size());
             if (ack.isParked(number)) {
                 parked.put(number, item);
                 parkedBytes += item.size();
@@ -261,6 +294,7 @@ final class OutLane {
 
     /** Checks whether the node has been silent for too long, apart from a time in which this loop was paused. */
     void tick(long nowNanos, long pausedNanos, long suspectNanos) {
+        window.advance(nowNanos);
         progressNanos += Math.min(pausedNanos, nowNanos - progressNanos);
         if (!suspected && !isEmpty() && nowNanos - progressNanos > suspectNanos) {
             suspected = true;

@@ -21,6 +21,9 @@ final class Follower {
     /** More records follow, and are being read from the journal. */
     static final long LATER = -2;
 
+    private static final int FEW_RECORDS = 16;
+    private static final int FEW_BYTES = 16 * 1024;
+
     final long node;
     final long incarnation;
 
@@ -83,6 +86,20 @@ final class Follower {
 
     boolean hasNews(InboxLog log) {
         return sentPosition < log.position();
+    }
+
+    /** Whether the unsent records are few and small. */
+    boolean hasLittleNews(InboxLog log) {
+        if (log.lastNumber() - nextNumber >= FEW_RECORDS) {
+            return false;
+        }
+        long bytes = 0;
+        for (RecordRef next = log.records().ceiling(nextNumber);
+                next != null;
+                next = log.records().ceiling(next.number() + 1)) {
+            bytes += next.content() == null ? FEW_BYTES : next.content().weight();
+        }
+        return bytes < FEW_BYTES;
     }
 
     /** Adds what is new to a change, as far as it fits. Returns the position that the change completes, {@link #MORE} or {@link #LATER}. */

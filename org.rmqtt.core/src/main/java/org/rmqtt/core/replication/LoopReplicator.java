@@ -155,10 +155,15 @@ public final class LoopReplicator {
         batches.forEach(this::send);
     }
 
+    /** Small changes have a second window, so that they do not wait for a round of all inboxes that are being flooded. */
+    private boolean hasRoom(ReplicaSet inbox, Follower follower) {
+        long inFlight = bytesInFlight.getOrDefault(new NodeRef(follower.node, follower.incarnation), 0L);
+        long window = env().batchLimit(MAX_IN_FLIGHT);
+        return inFlight <= window || (inFlight <= 2 * window && follower.hasLittleNews(inbox.log()));
+    }
+
     private void write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches) {
-        if (bytesInFlight.getOrDefault(new NodeRef(follower.node, follower.incarnation), 0L)
-                        > env().batchLimit(MAX_IN_FLIGHT)
-                || !link.hears(follower.node)) {
+        if (!hasRoom(inbox, follower) || !link.hears(follower.node)) {
             blocked.add(inbox);
             return;
         }

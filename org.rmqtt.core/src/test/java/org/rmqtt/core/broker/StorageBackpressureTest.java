@@ -47,6 +47,14 @@ class StorageBackpressureTest {
     }
 
     @Test
+    void aWriteBacklogDoesNotPauseALightPublisher() {
+        journal.setBacklog(true);
+        publish("first");
+        publish("second");
+        assertThat(publisher.acknowledged()).containsExactly("first", "second");
+    }
+
+    @Test
     void aFullDiskRejectsMessagesUntilThereIsSpace() {
         journal.setRoom(false);
         publish("during");

@@ -193,7 +193,9 @@ class LanesTest {
         assertThat(one.isCongested()).isFalse();
         route("last");
         assertThat(one.isCongested()).isTrue();
-        one.route(message(QoS.AT_MOST_ONCE, Origin.Kind.CUSTOM, 1, "may be lost", 0));
+        Message small = message(QoS.AT_MOST_ONCE, Origin.Kind.CUSTOM, 1, "x".repeat(10_000), 0);
+        int reserve = OutLane.RESERVE_BYTES / Outgoing.sizeOf(small);
+        IntStream.rangeClosed(0, reserve).forEach(i -> one.route(small));
         assertThat(one.counters.sum(Counter.DROPPED_LANE_FULL)).isEqualTo(1);
         route("of a publisher that was read before");
         one.cut = false;
@@ -201,9 +203,10 @@ class LanesTest {
         assertThat(one.isCongested()).isFalse();
         assertThat(nothingWaits()).isTrue();
         assertThat(nodes.get(2L).of("two"))
-                .hasSize(OutLane.MAX_ITEMS + 1)
+                .hasSize(OutLane.MAX_ITEMS + reserve + 1)
                 .startsWith("1", "2")
-                .endsWith("last", "of a publisher that was read before");
+                .contains("last")
+                .endsWith("of a publisher that was read before");
     }
 
     @Test

@@ -1,0 +1,105 @@
+package org.rmqtt.simulator.scenario;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.metrics.Counter;
+import org.rmqtt.simulator.kernel.SimLoop;
+import org.rmqtt.simulator.world.SimClient;
+import org.rmqtt.simulator.world.SimCluster;
+
+/** A flood pauses its own publisher, and leaves little ahead of the messages of others. */
+class FairPublishersTest extends ClusterScenario {
+    private void start(int nodes) {
+        create(1, new SimCluster.Settings(nodes, Duration.ofSeconds(60), 256 << 20, 1 << 30))
+                .start();
+    }
+
+    private SimClient nearby(String id) {
+        SimClient client = new SimClient(cluster, id, true).withLatency(200);
+        connect(client, 1);
+        return client;
+    }
+
+    private void offlineSubscriber(String id, String filter) {
+        SimClient client = persistent(id, 1);
+        subscribe(client, filter, QoS.AT_LEAST_ONCE);
+        client.disconnect();
+    }
+
+    private void setStalled(long node, boolean isStalled) {
+        cluster.node(node).process().all().forEach(loop -> loop.unwrap(SimLoop.class)
+                .thread()
+                .setStalled(isStalled));
+    }
+
+    @Test
+    void aLightPublisherOvertakesAFloodToASlowNode() {
+        start(3);
+        SimClient reader = clean("reader", 2);
+        subscribe(reader, "t", QoS.AT_MOST_ONCE);
+        SimClient heavy = nearby("heavy");
+        SimClient light = nearby("light");
+        setStalled(2, true);
+        IntStream.range(0, 2000).forEach(i -> heavy.publish("t", "heavy" + i, QoS.AT_MOST_ONCE));
+        cluster.scheduler().runFor(200);
+        IntStream.range(0, 10).forEach(i -> light.publish("t", "light" + i, QoS.AT_MOST_ONCE));
+        light.publish("local", "not paused", QoS.AT_LEAST_ONCE);
+        cluster.scheduler().runFor(200);
+        assertThat(light.isQuiet()).as("its last message is acknowledged").isTrue();
+        setStalled(2, false);
+        until("nothing is dropped", () -> reader.deliveries().size() == 2010);
+        assertThat(reader.received().indexOf("light9")).isLessThan(100);
+    }
+
+    @Test
+    void aSilentNodeDoesNotPauseAPublisherUntilItsLaneIsFull() {
+        start(3);
+        subscribe(clean("reader", 2), "t", QoS.AT_MOST_ONCE);
+        SimClient publisher = nearby("publisher");
+        setStalled(2, true);
+        IntStream.range(0, 2000).forEach(i -> publisher.publish("t", "m" + i, QoS.AT_MOST_ONCE));
+        settle();
+        assertThat(broker(1).counters().sum(Counter.FORWARDED)).isEqualTo(2000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"AT_LEAST_ONCE, false", "AT_MOST_ONCE, true"})
+    void aPublisherHasFourMegabytesAheadOfOthersInTheJournal(QoS qos, boolean retain) {
+        start(1);
+        offlineSubscriber("offline", "t/#");
+        SimClient witness = nearby("witness");
+        subscribe(witness, "t/#", QoS.AT_MOST_ONCE);
+        SimClient heavy = nearby("heavy");
+        settle();
+        cluster.node(1).disk().setSlow(20_000);
+        IntStream.range(0, 8)
+                .forEach(i -> heavy.publish(new SimClient.Published("t/" + i, "m" + i, qos, retain, 1 << 20)));
+        cluster.scheduler().runFor(100);
+        assertThat(witness.deliveries()).hasSize(4);
+        cluster.node(1).disk().setSlow(0);
+        until("the rest follows", () -> witness.deliveries().size() == 8);
+    }
+
+    @Test
+    void aSmallChangeIsReplicatedBeforeTheBacklogOfOtherSessions() {
+        start(2);
+        IntStream.range(0, 150).forEach(i -> offlineSubscriber("device" + i, "firmware"));
+        offlineSubscriber("reader", "t");
+        SimClient heavy = nearby("heavy");
+        SimClient light = nearby("light");
+        cluster.node(2).disk().setSlow(200);
+        heavy.publish(new SimClient.Published("firmware", "image", QoS.AT_LEAST_ONCE, false, 256 << 10));
+        cluster.scheduler().runFor(20);
+        light.publish("t", "small", QoS.AT_LEAST_ONCE);
+        until("the small message is acknowledged", light::isQuiet);
+        cluster.scheduler().runFor(50);
+        assertThat(heavy.isQuiet()).isFalse();
+        until("the large one is acknowledged", heavy::isQuiet);
+    }
+}
