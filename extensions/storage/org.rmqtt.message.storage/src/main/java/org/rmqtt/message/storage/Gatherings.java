@@ -1,9 +1,12 @@
 package org.rmqtt.message.storage;
 
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +16,7 @@ import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.rmqtt.api.backlog.MessageStore.Subscribed;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.overload.FairQueue;
 
 /** Bounds the number and the memory of the subscriptions that query other nodes. Confined to the cluster thread. */
 final class Gatherings implements Gathering.Host {
@@ -23,7 +27,8 @@ final class Gatherings implements Gathering.Host {
     private final ReceiptLedger ledger;
     private final Supplier<Collection<PeerStore>> peers;
     private final LongSupplier maxBytes;
-    private final Set<Gathering> queued = new LinkedHashSet<>();
+    private final FairQueue<Gathering> turns = new FairQueue<>(MAX_QUEUED, Long.MAX_VALUE, Gathering::skipPeers);
+    private final Map<Gathering, FairQueue.Ticket> queued = new HashMap<>();
     private final Set<Gathering> running = new HashSet<>();
     private final LongAdder incomplete = new LongAdder();
     private long bytes;
@@ -47,17 +52,13 @@ final class Gatherings implements Gathering.Host {
     void add(Subscribed subscription, CompletionStage<List<Message>> local, CompletableFuture<List<Message>> result) {
         Gathering gathering = new Gathering(this, subscription, result);
         gathering.begin(local);
-        if (queued.size() < MAX_QUEUED) {
-            queued.add(gathering);
-            startQueued();
-        } else {
-            gathering.skipPeers();
-        }
+        queued.put(gathering, turns.offer(List.of(subscription.clientId()), gathering, 0));
+        startQueued();
     }
 
     private void startQueued() {
-        while (running.size() < MAX_RUNNING && !queued.isEmpty()) {
-            Gathering next = queued.iterator().next();
+        while (running.size() < MAX_RUNNING && !turns.isEmpty()) {
+            Gathering next = Objects.requireNonNull(turns.poll());
             queued.remove(next);
             running.add(next);
             next.ask(peers.get());
@@ -66,7 +67,7 @@ final class Gatherings implements Gathering.Host {
 
     /** Answers all subscriptions with what has arrived. */
     void finishAll() {
-        List.copyOf(queued).forEach(Gathering::finish);
+        List.copyOf(queued.keySet()).forEach(Gathering::finish);
         List.copyOf(running).forEach(Gathering::finish);
     }
 
@@ -89,7 +90,7 @@ final class Gatherings implements Gathering.Host {
     @Override
     public void finished(Gathering gathering, boolean isComplete) {
         incomplete.add(isComplete ? 0 : 1);
-        queued.remove(gathering);
+        Optional.ofNullable(queued.remove(gathering)).ifPresent(FairQueue.Ticket::cancel);
         if (running.remove(gathering) && !queued.isEmpty()) {
             // not recursively: with every peer unresponsive, each one finishes immediately
             thread.execute(this::startQueued);

@@ -12,14 +12,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.rmqtt.api.backlog.MessageStore;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.wire.GroupMessageProto;
 import org.rmqtt.wire.ReceiptProto;
@@ -33,13 +34,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps messages for clients that subscribe later. Session loops hand over what they have to say and go on; one thread does all the
- * work, in the order in which it comes.
+ * work, in the order in which it comes, apart from the {@link SearchQueue}.
  */
 final class Store implements MessageStore, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
-
-    /** The messages that wait for the thread may take so much of what those that are kept may. */
-    private static final int QUEUE_PART = 8;
 
     /** What one subscription reads from the archive may take so much of the memory. */
     private static final int READ_PART = 4;
@@ -81,8 +79,8 @@ final class Store implements MessageStore, AutoCloseable {
 
     private volatile Bounds bounds;
 
-    private final AtomicInteger waiting = new AtomicInteger();
-    private final AtomicLong waitingBytes = new AtomicLong();
+    private final IntakeQuota intake = new IntakeQuota();
+    private final SearchQueue searches = new SearchQueue(tasks::add);
     private final LongAdder stored = new LongAdder();
     private final LongAdder expired = new LongAdder();
     private final LongAdder displaced = new LongAdder();
@@ -151,16 +149,12 @@ final class Store implements MessageStore, AutoCloseable {
         if (!accepts(message)) {
             return;
         }
-        long weight = Stored.bytes(message);
-        if (waiting.get() >= bounds.queue() || waitingBytes.get() + weight > bounds.memoryBytes() / QUEUE_PART) {
+        if (!intake.acquire(message, bounds)) {
             dropped.increment();
             return;
         }
-        waiting.incrementAndGet();
-        waitingBytes.addAndGet(weight);
         tasks.add(() -> {
-            waiting.decrementAndGet();
-            waitingBytes.addAndGet(-weight);
+            intake.release(message);
             take(message, moment, groups);
         });
     }
@@ -168,19 +162,30 @@ final class Store implements MessageStore, AutoCloseable {
     @Override
     public CompletionStage<List<Message>> subscribed(Subscribed subscription) {
         CompletableFuture<List<Message>> answer = new CompletableFuture<>();
-        tasks.add(() -> answer(subscription, answer));
+        boolean isSearch =
+                subscription.isNew() && Topics.hasWildcard(subscription.filter().filter());
+        long asked = System.nanoTime();
+        tasks.add(() -> searches.run(subscription.clientId(), isSearch, () -> answer(subscription, asked, answer)));
         return answer;
     }
 
     @Override
     public void unsubscribed(String clientId, Object session, TopicFilter filter) {
-        tasks.add(() -> receipts.end(clientId, session, filter, shelf.last()));
+        inOrder(clientId, last -> receipts.end(clientId, session, filter, last));
+    }
+
+    /** Runs a task behind the client's searches, with the number of the last message that was routed before this call. */
+    private void inOrder(String clientId, LongConsumer task) {
+        tasks.add(() -> {
+            long last = shelf.last();
+            searches.run(clientId, false, () -> task.accept(last));
+        });
     }
 
     @Override
     public void ended(String clientId, Object session, Set<Long> missed) {
-        tasks.add(() -> {
-            receipts.endAll(clientId, session, shelf.last(), missed);
+        inOrder(clientId, last -> {
+            receipts.endAll(clientId, session, last, missed);
             List<Runnable> waiters = early.remove(clientId);
             if (waiters != null) {
                 waiters.forEach(Runnable::run);
@@ -192,7 +197,15 @@ final class Store implements MessageStore, AutoCloseable {
 
     /** The next page of messages for a subscription on another node. */
     CompletionStage<StoredPageProto> page(StoredQueryProto query) {
-        return CompletableFuture.completedFuture(query).thenComposeAsync(this::readPage, tasks::add);
+        long asked = System.nanoTime();
+        return CompletableFuture.completedFuture(query)
+                .thenComposeAsync(
+                        same -> SearchQueue.isOverdue(asked)
+                                ? CompletableFuture.failedFuture(
+                                        new TimeoutException("the message store is overloaded"))
+                                : readPage(query),
+                        task -> tasks.add(
+                                () -> searches.run(query.getClientId(), Topics.hasWildcard(query.getFilter()), task)));
     }
 
     /** Records what clients have received on another node. */
@@ -345,25 +358,25 @@ final class Store implements MessageStore, AutoCloseable {
         }
     }
 
-    private void answer(Subscribed subscription, CompletableFuture<List<Message>> answer) {
+    private void answer(Subscribed subscription, long askedNanos, CompletableFuture<List<Message>> answer) {
         if (receipts.hasEarlier(subscription.clientId(), subscription.session())) {
             // what has reached the client is known when its session before has ended, which is about to happen
             early.computeIfAbsent(subscription.clientId(), id -> new ArrayList<>())
-                    .add(() -> answer(subscription, answer));
+                    .add(() -> answer(subscription, askedNanos, answer));
             return;
         }
         try {
-            retrieval.answer(find(subscription), maxReadBytes(), answer);
+            retrieval.answer(find(subscription, askedNanos), maxReadBytes(), answer);
         } catch (RuntimeException e) {
             answer.completeExceptionally(e);
         }
     }
 
-    private List<Stored> find(Subscribed subscription) {
+    private List<Stored> find(Subscribed subscription, long askedNanos) {
         removeExpired();
         String client = subscription.clientId();
         TopicFilter filter = subscription.filter();
-        List<Stored> found = subscription.isNew()
+        List<Stored> found = subscription.isNew() && !SearchQueue.isOverdue(askedNanos)
                 ? shelf.find(
                         filter.filter(),
                         each -> each.moment < subscription.moment() && !isReceived(client, filter, each),
@@ -436,7 +449,7 @@ final class Store implements MessageStore, AutoCloseable {
         gauges.put("message.storage.messages", count);
         gauges.put("message.storage.bytes", bytes);
         gauges.put("message.storage.bytes.memory", memoryBytes);
-        gauges.put("message.storage.waiting", (long) waiting.get());
+        gauges.put("message.storage.waiting", intake.count());
         return gauges;
     }
 

@@ -7,7 +7,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,7 +51,7 @@ class StoreTest {
     }
 
     private void publish(String topic, String payload, long createdMillis) {
-        Origin origin = new Origin(Origin.Kind.CUSTOM, 1, "publisher", null, null);
+        Origin origin = new Origin(Origin.Kind.CUSTOM, 1, "publisher of " + topic, null, null);
         store.routed(
                 new Message(
                         topic,
@@ -87,6 +89,36 @@ class StoreTest {
         assertThat(subscribe("c2", "#")).containsExactly("one", "two", "three", "four");
         assertThat(subscribe("c3", "a/1")).containsExactly("one", "four");
         assertThat(subscribe("c4", "none")).isEmpty();
+    }
+
+    /** Replaces the store by one whose thread has not started, so that its tasks pile up. */
+    private void holdTasks() {
+        store.close();
+        store = new Store(new Bounds(64 << 20, 10 * MANY, MANY, 60_000), Archive.none(), () -> {});
+    }
+
+    @Test
+    void aFloodLosesOnlyItsOwnMessages() throws Exception {
+        holdTasks();
+        IntStream.range(0, 2 * MANY).forEach(i -> publish("heavy", "x"));
+        publish("light", "one");
+        begin();
+        assertThat(subscribe("c", "light")).containsExactly("one");
+        assertThat(store.counters()).containsEntry("message.storage.dropped.queue.full", (long) MANY);
+    }
+
+    @Test
+    void clientsTakeTurnsWithTheirSearches() {
+        holdTasks();
+        List<String> answered = new CopyOnWriteArrayList<>();
+        for (int i = 0; i <= 100; i++) {
+            String client = i < 100 ? "greedy" : "modest";
+            store.subscribed(new Subscribed(client, "session", filter("+/" + i), true, ++moment, MANY))
+                    .thenRun(() -> answered.add(client));
+        }
+        begin();
+        store.close();
+        assertThat(answered).hasSize(101).startsWith("greedy", "modest");
     }
 
     @Test
