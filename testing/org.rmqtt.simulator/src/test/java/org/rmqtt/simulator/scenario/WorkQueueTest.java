@@ -115,6 +115,7 @@ class WorkQueueTest extends ClusterScenario {
         settle();
 
         publish("q/a", 0, 100);
+        fast.await(96);
         settle();
 
         assertThat(hung.received).hasSize(4);
