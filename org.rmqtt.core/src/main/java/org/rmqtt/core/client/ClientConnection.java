@@ -108,6 +108,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private int willBytes;
     private boolean connectedWithoutExpiry;
     private WorkAccount account;
+
+    /** Null unless a packet waits for the next round. */
+    private Runnable unfinished;
+
     private PublishFlow publishes;
     private PublishBackpressure backpressure;
     private SubscribeFlow subscribes;
@@ -288,9 +292,29 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         account.charge(steps);
         if (account.isExhausted() && isOpen()) {
             hold(Hold.BUDGET);
-            if (account.suspend(WorkAccount.sourceOf(client), () -> release(Hold.BUDGET))) {
+            if (account.suspend(WorkAccount.sourceOf(client), this::onBudget)) {
                 context.services().throttled().report(client, reason);
             }
+        }
+    }
+
+    /** Continues with the packet for which reading is paused, in a later task or round; never if the connection closes first. */
+    void whenInBudget(Runnable continuation) {
+        context.loop().execute(() -> {
+            if ((holds & Hold.BUDGET.bit()) != 0) {
+                unfinished = continuation;
+            } else if (isOpen()) {
+                continuation.run();
+            }
+        });
+    }
+
+    private void onBudget() {
+        Runnable continuation = unfinished;
+        unfinished = null;
+        release(Hold.BUDGET);
+        if (continuation != null) {
+            continuation.run();
         }
     }
 

@@ -22,6 +22,8 @@ enum Hold {
     RETURN,
     /** The client has used its part of the work budget. */
     BUDGET,
+    /** A packet with many filters is being processed in slices. */
+    FILTERS,
     /** The client is over the rates of its listener. */
     RATE,
     /** The client does not read what it is sent. */

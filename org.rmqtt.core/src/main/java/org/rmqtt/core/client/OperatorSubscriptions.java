@@ -26,6 +26,7 @@ public final class OperatorSubscriptions {
     /** Completes with the reason code of a SUBACK. */
     public static CompletionStage<ReasonCode> subscribe(Session session, String asked, QoS qos) {
         return onLoop(session, () -> {
+            session.context().counters().add(Counter.SUBSCRIBE);
             session.context()
                     .clientEvents()
                     .subscribeReceived(
@@ -42,6 +43,7 @@ public final class OperatorSubscriptions {
     /** Completes with whether there was such a subscription. The filter may be the one that was asked for, or the rewritten one. */
     public static CompletionStage<Boolean> unsubscribe(Session session, String asked) {
         return onLoop(session, () -> {
+            session.context().counters().add(Counter.UNSUBSCRIBE);
             session.context().clientEvents().unsubscribeReceived(session.knownClient(), List.of(asked));
             String rewritten = routed(session, asked).map(TopicFilter::text).orElse(asked);
             return Subscribing.unsubscribe(session, asked)

@@ -34,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of SUBSCRIBE and UNSUBSCRIBE: rewritten, checked, authorised, one command for all filters, answered; MQTT 5.0
+ * The way of SUBSCRIBE and UNSUBSCRIBE: rewritten, checked, authorised, one command for each slice of filters, answered; MQTT 5.0
  * sections 3.8 to 3.11. Confined to the session's loop.
  */
 final class SubscribeFlow {
@@ -73,22 +73,23 @@ final class SubscribeFlow {
         pipeline.close();
     }
 
-    /** A SUBSCRIBE on its way; the places of {@link #wanted} in the packet are in {@link #places}. */
-    private static final class Pending {
+    /** A SUBSCRIBE in progress. {@link #wanted} has the accepted filters of the current slice, and {@link #places} their indexes. */
+    private final class Pending {
+        final FilterSlices<Subscribe.Entry> slices;
         final Subscribe packet;
         final ReasonCode[] codes;
         final List<Command.Filter> wanted;
         final List<Integer> places;
-        final int stamp;
+        int stamp;
         int next;
 
-        Pending(Subscribe packet, int stamp) {
-            this.stamp = stamp;
+        Pending(Subscribe packet) {
+            this.slices = new FilterSlices<>(client, packet.entries(), Subscribe.Entry::filter);
             this.packet = packet;
             int filters = packet.entries().size();
             this.codes = new ReasonCode[filters];
-            this.wanted = new ArrayList<>(filters);
-            this.places = new ArrayList<>(filters);
+            this.wanted = new ArrayList<>(1);
+            this.places = new ArrayList<>(1);
         }
     }
 
@@ -103,14 +104,14 @@ final class SubscribeFlow {
             entries.addAll(hooks.ask(each, subscriber -> subscriber.subscriptions(authorization.client()), List.of()));
         }
         if (!entries.isEmpty()) {
-            context.clientEvents().subscribeReceived(client.client(), entries);
+            context.counters().add(Counter.SUBSCRIBE);
         }
         client.hold(Hold.AUTO_SUBSCRIPTION);
-        proceed(new Pending(new Subscribe(AUTOMATIC, entries, PropertySet.NONE), authorization.stamp()));
+        subscribeSlice(new Pending(new Subscribe(AUTOMATIC, entries, PropertySet.NONE)));
     }
 
     void onSubscribe(Subscribe packet) {
-        context.clientEvents().subscribeReceived(client.client(), packet.entries());
+        context.counters().add(Counter.SUBSCRIBE);
         for (Subscribe.Entry entry : packet.entries()) {
             if (entry.options().noLocal() && entry.filter().startsWith("$share/")) {
                 client.violation(ReasonCode.PROTOCOL_ERROR, "No Local on a shared subscription [MQTT5-3.8.3-4]");
@@ -120,7 +121,7 @@ final class SubscribeFlow {
                 return;
             }
         }
-        proceed(new Pending(packet, authorization.stamp()));
+        subscribeSlice(new Pending(packet));
     }
 
     /** Ends the connection of a client whose filter is none by MQTT: an empty one, a misplaced wildcard, a bad ShareName. */
@@ -133,8 +134,16 @@ final class SubscribeFlow {
         return !isFilter;
     }
 
+    private void subscribeSlice(Pending pending) {
+        pending.wanted.clear();
+        pending.places.clear();
+        pending.stamp = authorization.stamp();
+        context.clientEvents().subscribeReceived(client.client(), pending.slices.next());
+        proceed(pending);
+    }
+
     private void proceed(Pending pending) {
-        while (pending.next < pending.codes.length) {
+        while (pending.next < pending.slices.end()) {
             int place = pending.next++;
             Subscribe.Entry entry = pending.packet.entries().get(place);
             String text = rewrite(entry.filter());
@@ -335,6 +344,10 @@ final class SubscribeFlow {
                 session.forgetRewrite(filter.text());
             }
         }
+        pending.slices.complete(() -> subscribeSlice(pending));
+        if (!pending.slices.isLast()) {
+            return;
+        }
         if (pending.packet.packetId() != AUTOMATIC) {
             connection.send(new SubAck(pending.packet.packetId(), Arrays.asList(pending.codes), PropertySet.NONE));
             return;
@@ -357,10 +370,19 @@ final class SubscribeFlow {
         if (packet.filters().stream().anyMatch(this::isMalformed)) {
             return;
         }
-        context.clientEvents().unsubscribeReceived(client.client(), packet.filters());
-        List<String> filters =
-                packet.filters().stream().map(this::subscribedFor).toList();
-        pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(packet, filters, reply));
+        context.counters().add(Counter.UNSUBSCRIBE);
+        unsubscribeSlice(new Removal(
+                packet.packetId(), new FilterSlices<>(client, packet.filters(), filter -> filter), new ArrayList<>()));
+    }
+
+    /** An UNSUBSCRIBE in progress, with the reason codes of its completed slices. */
+    private record Removal(int packetId, FilterSlices<String> slices, List<ReasonCode> codes) {}
+
+    private void unsubscribeSlice(Removal removal) {
+        List<String> asked = removal.slices().next();
+        context.clientEvents().unsubscribeReceived(client.client(), asked);
+        List<String> filters = asked.stream().map(this::subscribedFor).toList();
+        pipeline.submit(new SubscriptionChange.Remove(filters), reply -> onUnsubscribed(removal, filters, reply));
     }
 
     private String subscribedFor(String asked) {
@@ -369,18 +391,21 @@ final class SubscribeFlow {
         return authorization.acceptsFilter(authorization.local(filter), true) ? filter : DENIED;
     }
 
-    private void onUnsubscribed(Unsubscribe packet, List<String> filters, CommandReply reply) {
+    private void onUnsubscribed(Removal removal, List<String> filters, CommandReply reply) {
         if (!client.isOpen()) {
             return;
         }
         if (reply instanceof CommandReply.Unsubscribed done) {
             session.setSubscriptions(done.total());
         }
-        List<ReasonCode> codes = new ArrayList<>(filters.size());
+
         for (int i = 0; i < filters.size(); i++) {
-            codes.add(unsubscribed(filters.get(i), i, reply));
+            removal.codes().add(unsubscribed(filters.get(i), i, reply));
         }
-        connection.send(new UnsubAck(packet.packetId(), codes, PropertySet.NONE));
+        removal.slices().complete(() -> unsubscribeSlice(removal));
+        if (removal.slices().isLast()) {
+            connection.send(new UnsubAck(removal.packetId(), removal.codes(), PropertySet.NONE));
+        }
     }
 
     private ReasonCode unsubscribed(String filter, int place, CommandReply reply) {

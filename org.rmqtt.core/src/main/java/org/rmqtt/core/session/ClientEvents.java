@@ -152,7 +152,7 @@ public final class ClientEvents {
 
     /** A client asks for subscriptions, or somebody does for it. */
     public void subscribeReceived(ClientInfo client, List<Subscribe.Entry> entries) {
-        counters.add(Counter.SUBSCRIBE);
+
         if (wants(EventType.SUBSCRIBE_RECEIVED)) {
             long now = services.env().currentTimeMillis();
             entries.forEach(entry -> emit(
@@ -172,9 +172,9 @@ public final class ClientEvents {
         }
     }
 
-    /** An UNSUBSCRIBE has come. */
+    /** An UNSUBSCRIBE has these filters. */
     public void unsubscribeReceived(ClientInfo client, Iterable<String> filters) {
-        counters.add(Counter.UNSUBSCRIBE);
+
         if (wants(EventType.UNSUBSCRIBE_RECEIVED)) {
             long now = services.env().currentTimeMillis();
             filters.forEach(filter ->

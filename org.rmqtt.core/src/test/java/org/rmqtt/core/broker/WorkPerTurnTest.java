@@ -1,5 +1,6 @@
 package org.rmqtt.core.broker;
 
+import static java.util.Collections.nCopies;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.core.broker.SteppedNode.ROUND;
 
@@ -11,7 +12,12 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.PingReq;
+import org.rmqtt.api.packet.PropertySet;
+import org.rmqtt.api.packet.SubAck;
+import org.rmqtt.api.packet.UnsubAck;
+import org.rmqtt.api.packet.Unsubscribe;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.budget.Steps;
@@ -54,6 +60,14 @@ class WorkPerTurnTest {
         SteppedClient filler = client("filler");
         numbered("site/%d/state", count).forEach(topic -> filler.write(topic, "old", true));
         node.settle();
+    }
+
+    private int subscriptions(String clientId) {
+        return node.broker
+                .cluster()
+                .read(state -> state.client(clientId).subscriptions().size())
+                .toCompletableFuture()
+                .join();
     }
 
     private void assertReported(String clientId, ThrottleReason reason) {
@@ -194,5 +208,36 @@ class WorkPerTurnTest {
                 .doesNotHaveDuplicates()
                 .doesNotContain("site/0/state=old", "site/1/state=old")
                 .containsSubsequence("site/0/state=new", "site/1/state=", "site/2/state=old", "site/2/state=live");
+    }
+
+    @Test
+    void aPacketWithManyFiltersTakesManyTurnsAndLaterPacketsWaitForIt() {
+        List<String> filters = numbered("f/%d", 2000);
+        SteppedClient backend = client("backend").subscribe(filters);
+        backend.write("f/1999", "subscribed", false);
+        assertThat(node.peakPerTurn(() -> subscriptions("backend"), 2000)).isLessThan(TURN / Steps.ofFilter(""));
+
+        backend.write(new Unsubscribe(2, filters, PropertySet.NONE));
+        backend.write("f/1999", "unsubscribed", false);
+        assertThat(node.peakPerTurn(() -> 2000 - subscriptions("backend"), 2000))
+                .isLessThan(TURN / Steps.ofFilter(""));
+        node.settle();
+
+        assertThat(backend.messages).containsExactly("f/1999=subscribed");
+        assertThat(backend.replies)
+                .containsExactly(
+                        new SubAck(1, nCopies(2000, ReasonCode.granted(QoS.AT_MOST_ONCE)), PropertySet.NONE),
+                        new UnsubAck(2, nCopies(2000, ReasonCode.SUCCESS), PropertySet.NONE));
+        assertReported("backend", ThrottleReason.MANY_FILTERS);
+    }
+
+    @Test
+    void closingTheConnectionCancelsItsRemainingFilters() {
+        SteppedClient backend = client("backend").subscribe(numbered("f/%d", 2000));
+        node.turn();
+        backend.close(null);
+
+        assertThat(node.settle()).isLessThan(10);
+        assertThat(backend.replies).isEmpty();
     }
 }
