@@ -34,6 +34,7 @@ import org.osgi.service.cm.ConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.FieldOption;
 import org.osgi.service.component.annotations.Modified;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.annotations.ReferenceCardinality;
@@ -133,8 +134,8 @@ public final class HttpApi implements ConfigurationListener {
     private final BundleContext context;
     private final Drain drain;
 
-    @Reference
-    private volatile List<Drainable> drainables = List.of();
+    @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
+    private final List<Drainable> drainables = new CopyOnWriteArrayList<>();
 
     private final BrokerRuntime runtime;
     private final ConfigurationAdmin configurations;
@@ -179,17 +180,17 @@ public final class HttpApi implements ConfigurationListener {
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile QueueControl queueControl;
 
-    /** The newest first. Felix SCR replaces an injected list without a lock, and so can lose one of two concurrent bindings. */
+    /** The newest first. */
     private final List<BridgeControl> bridges = new CopyOnWriteArrayList<>();
 
-    @Reference
-    private volatile List<AlarmListener> alarmListeners = List.of();
+    @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
+    private final List<AlarmListener> alarmListeners = new CopyOnWriteArrayList<>();
 
-    @Reference
-    private volatile List<AlarmSource> alarmSources = List.of();
+    @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
+    private final List<AlarmSource> alarmSources = new CopyOnWriteArrayList<>();
 
-    @Reference
-    private volatile List<Backup> backups = List.of();
+    @Reference(policy = ReferencePolicy.DYNAMIC, fieldOption = FieldOption.UPDATE)
+    private final List<Backup> backups = new CopyOnWriteArrayList<>();
 
     @Reference(cardinality = ReferenceCardinality.OPTIONAL)
     private volatile MetaTypeService metatypes;
