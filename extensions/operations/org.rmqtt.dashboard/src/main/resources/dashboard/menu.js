@@ -17,6 +17,7 @@ import { plugins } from "/dashboard/pages/plugins.js";
 import { queues } from "/dashboard/pages/queues.js";
 import { rules } from "/dashboard/pages/rules.js";
 import { subscriptions } from "/dashboard/pages/subscriptions.js";
+import { throttled } from "/dashboard/pages/throttled.js";
 import { audit, tokens } from "/dashboard/pages/tokens.js";
 import { topics } from "/dashboard/pages/topics.js";
 import { trace } from "/dashboard/pages/trace.js";
@@ -25,7 +26,7 @@ import { websocket } from "/dashboard/pages/websocket.js";
 const page = (title, draw, scope = "read") => ({ title, draw, scope });
 
 export const menu = [
-  { overview: page("Overview", overview), alarms: page("Alarms", alarms) },
+  { overview: page("Overview", overview), alarms: page("Alarms", alarms), throttled: page("Throttled clients", throttled) },
   { clients: page("Clients", clients), stored: page("Stored sessions", stored), subscriptions: page("Subscriptions", subscriptions) },
   {
     topics: page("Topics", topics),

@@ -6,6 +6,7 @@ import { ask, button, field, qos, risky } from "/dashboard/forms.js";
 import { nodeName } from "/dashboard/nodes.js";
 import { banFields, bansOf } from "/dashboard/pages/access.js";
 import { presence } from "/dashboard/pages/clients.js";
+import { throttleTable } from "/dashboard/pages/throttled.js";
 import { actions, excerpt, group, heading, link, list, long, missing, note, short, table, warning, yesOrNo } from "/dashboard/views.js";
 import { fromServer, t } from "/dashboard/words.js";
 
@@ -72,8 +73,8 @@ function groups(session) {
 }
 
 export async function client({ id: clientid }) {
-  const paths = ["/clients", "/subscriptions", "/sessions/drops", "/sessions/errors"];
-  const [found, filters, drops, errors] = await Promise.all(paths.map((path) => get(path, { clientid })));
+  const paths = ["/clients", "/subscriptions", "/sessions/drops", "/sessions/errors", "/throttled"];
+  const [found, filters, drops, errors, throttled] = await Promise.all(paths.map((path) => get(path, { clientid })));
   const session = found.find((row) => !row.error);
   const [lost] = drops.items;
   const reasons = Object.entries(lost?.reasons ?? {}).map(([reason, count]) => [t(reason), count, [t(CAUSES[reason] ?? "")]]);
@@ -83,6 +84,7 @@ export async function client({ id: clientid }) {
     el("div", { class: "subject" }, el("b", {}, short(clientid)), canSteer && buttons(clientid, session)),
     await bansOf(clientid, session),
     session ? groups(session) : [missing(found), note("This client has no session.")],
+    throttled.items.length > 0 && [heading("Throttling"), throttleTable(throttled.items)],
     heading("Dropped"),
     table(["Reason", "Messages", "Cause"], reasons, "No messages were dropped."),
     lost && note("Last dropped at {0}, on topic {1}.", time(lost.ts), lost.last_topic ?? "-"),

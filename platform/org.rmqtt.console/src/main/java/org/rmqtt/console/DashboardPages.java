@@ -36,6 +36,7 @@ public final class DashboardPages {
     static {
         PAGES.put("overview", "Overview");
         PAGES.put("alarms", "Alarms");
+        PAGES.put("throttled", "Throttled clients");
         PAGES.put("clients", "Clients");
         PAGES.put("subscriptions", "Subscriptions and routes");
         PAGES.put("topics", "Topics");

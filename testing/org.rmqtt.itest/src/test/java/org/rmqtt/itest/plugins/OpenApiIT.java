@@ -14,8 +14,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
 import org.rmqtt.itest.fixture.Scripts;
 import org.rmqtt.itest.fixture.Tools;
+import org.rmqtt.test.support.Await;
 
 /** Clients that others' tools make from openapi.json are typed, and work. */
 @Tag("long")
@@ -35,6 +37,7 @@ class OpenApiIT {
     static void start() throws Exception {
         broker = BrokerProcess.in(directory)
                 .key("listener.tcp.external.delayed_publish", "true")
+                .key("listener.tcp.external.mqueue_rate_limit", "'1,10ms'")
                 .plugin("rmqtt-auth-file", "")
                 .plugin("rmqtt-queue", "[[queues]]\nname = 'far'\ntopic_filter = 'a/#'\n")
                 .plugin("rmqtt-http-api", "http_bearer_token = 'open'")
@@ -49,6 +52,16 @@ class OpenApiIT {
                 new Api(broker).beside("/dashboard/openapi.json").text());
         peer = Peer.of(5, "typed").keepAlive(0).will("gone", "bye", 1, false).connect(broker.port());
         peer.publish("$delayed/3600/later", 1, "x");
+        try (Peer limited = Peer.of(5, "limited").connect(broker.port())) {
+            limited.subscribe("echo", 0);
+            Api api = new Api(broker, "Authorization", "Bearer open");
+            Await.until("a client is throttled", () -> {
+                for (int i = 0; i < 10; i++) {
+                    limited.sendPublish(0, "echo", 0, Props.none(), "");
+                }
+                return api.get("/throttled").text().contains("delivery_rate_limit");
+            });
+        }
     }
 
     @AfterAll

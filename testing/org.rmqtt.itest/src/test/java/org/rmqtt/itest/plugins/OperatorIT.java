@@ -20,6 +20,8 @@ import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Browser;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.itest.fixture.Props;
+import org.rmqtt.test.support.Await;
 import org.rmqtt.test.support.load.HeavyLoad;
 
 /** An operator's jobs in a real browser, on three nodes with 500 clients. Pictures of all pages are kept in {@code target/pictures}. */
@@ -27,6 +29,7 @@ import org.rmqtt.test.support.load.HeavyLoad;
 @HeavyLoad
 class OperatorIT {
     private static final String SLOW = "slow-consumer";
+    private static final String CHATTY = "<b>chatty</b>";
 
     @TempDir
     Path directory;
@@ -84,6 +87,7 @@ class OperatorIT {
                         .brokerKey("listener.tcp.external.max_mqueue_len", "10")
                         .brokerKey("listener.tcp.external.max_inflight", "4")
                         .brokerKey("listener.tcp.external.delayed_publish", "true")
+                        .brokerKey("listener.tcp.external.max_publishes_per_second", "100")
                         .brokerKey("listener.ws.web.addr", "'127.0.0.1:0'")
                         .brokerKey("listener.ws.web.allow_anonymous", "true")
                         .startAll();
@@ -107,6 +111,7 @@ class OperatorIT {
             seesWhyMessagesAreDropped();
             watchesATopic();
             triesItWithTheWebSocketClient();
+            findsAThrottledClient();
             takesFilesAway();
             addsAndDrainsNodes();
             looksAtEveryPage();
@@ -196,6 +201,26 @@ class OperatorIT {
         assertThat(go("retained").text()).contains("manual/").doesNotContain("orders/");
     }
 
+    private void findsAThrottledClient() throws Exception {
+        Peer chatty = connect(Peer.of(5, CHATTY).credentials("<i>fleet</i>", "pw"), 3);
+        Api api = new Api(nodes.node(1));
+        Await.until("the API lists the client", () -> {
+            for (int i = 0; i < 120; i++) {
+                chatty.sendPublish(0, "noise", 0, Props.none(), "");
+            }
+            chatty.ping();
+            return api.get("/throttled?reason=rate_limit").text().contains(CHATTY);
+        });
+        chatty.disconnect();
+        go("throttled")
+                .awaitText("<i>fleet</i>")
+                .click("//tr[contains(.,'Rate limit')]//a[.='" + CHATTY + "']")
+                .awaitText("This client has no session.")
+                .awaitText("Rate limit")
+                .picture("throttled-client");
+        browser.click("//main//a[.='What to do']").awaitText("Fix the cause");
+    }
+
     private Path file(String name) throws IOException {
         return Files.createDirectories(directory.resolve("files")).resolve(name);
     }
@@ -213,6 +238,9 @@ class OperatorIT {
             assertThat(diagnostics.getInputStream(diagnostics.getEntry("node-3/alarms.json")))
                     .asString(StandardCharsets.UTF_8)
                     .contains(SLOW);
+            assertThat(diagnostics.getInputStream(diagnostics.getEntry("node-3/throttled.json")))
+                    .asString(StandardCharsets.UTF_8)
+                    .contains(CHATTY);
         }
     }
 

@@ -82,6 +82,7 @@ import org.rmqtt.http.api.endpoints.RebalanceEndpoints;
 import org.rmqtt.http.api.endpoints.SessionSearch;
 import org.rmqtt.http.api.endpoints.SettingsEndpoint;
 import org.rmqtt.http.api.endpoints.TenantEndpoints;
+import org.rmqtt.http.api.endpoints.ThrottleEndpoint;
 import org.rmqtt.http.api.endpoints.TokenEndpoints;
 import org.rmqtt.http.api.figures.HeapAndLatency;
 import org.rmqtt.http.api.figures.History;
@@ -278,6 +279,7 @@ public final class HttpApi implements ConfigurationListener {
         new SessionSearch(queries, runtime, executor).addTo(all);
         new DeliveryEndpoints(queries, runtime, access, errors, executor).addTo(all);
         new TenantEndpoints(queries, runtime).addTo(all);
+        new ThrottleEndpoint(queries, runtime::throttledClients).addTo(all);
         PluginForms forms = new PluginForms(context, queries, keys, () -> metatypes);
         forms.addTo(all);
         new ListenerEndpoints(queries, forms, configurations, config, executor).addTo(all);

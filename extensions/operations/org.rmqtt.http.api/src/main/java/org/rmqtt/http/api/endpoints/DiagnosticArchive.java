@@ -2,6 +2,7 @@ package org.rmqtt.http.api.endpoints;
 
 import com.google.gson.Gson;
 import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -41,6 +42,7 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
             "stats",
             "metrics",
             "alarms",
+            ThrottleEndpoint.QUERY,
             "settings",
             "bundles",
             "threads");
@@ -86,13 +88,19 @@ public record DiagnosticArchive(BundleContext context, NodeQueries queries, Conf
     private CompletionStage<Reply> archive() {
         Map<String, Object> files = new ConcurrentSkipListMap<>();
         return CompletableFuture.allOf(PARTS.stream()
-                        .map(part -> queries.askAll(part, Json.of("limit", RecentRows.MOST))
+                        .map(part -> queries.askAll(part, arguments(part))
                                 .thenAccept(answers -> answers.forEach(
                                         (node, answer) -> files.put("node-" + node + "/" + part + ".json", answer)))
                                 .toCompletableFuture())
                         .toArray(CompletableFuture[]::new))
                 .thenApply(
                         done -> new Reply(200, "application/zip", "rmqtt-diagnostics.zip", out -> write(files, out)));
+    }
+
+    private static JsonObject arguments(String part) {
+        return part.equals(ThrottleEndpoint.QUERY)
+                ? ThrottleEndpoint.arguments(RecentRows.MOST)
+                : Json.of("limit", RecentRows.MOST);
     }
 
     private static void write(Map<String, Object> files, OutputStream out) throws IOException {
