@@ -1,8 +1,10 @@
 package org.rmqtt.api.connection;
 
+import java.util.Optional;
 import org.osgi.annotation.versioning.ProviderType;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.packet.MqttPacket;
 
 /**
@@ -63,6 +65,11 @@ public interface Connection {
 
     /** Undoes {@link #pauseReading()}; packets that were read already come first, in a later task of the loop. */
     void resumeReading();
+
+    /** The slots that limit how many CONNECT packets of the listener are processed at once; empty if there is no limit. */
+    default Optional<FairSlots> handshakeSlots() {
+        return Optional.empty();
+    }
 
     /** Whether the client has closed its side of the connection, and has sent nothing that is still to be handled. */
     default boolean isAbandoned() {

@@ -19,10 +19,10 @@ public interface ConnectionGate {
     }
 
     /**
-     * Whether the node is overloaded, so that a listener should wait a moment before it accepts its next connection. Does not block; any
+     * Whether the node is overloaded, so that a listener should let its next handshake wait. Does not block; any
      * thread.
      *
-     * @param handshakes how many connections of the listener have not received CONNACK yet
+     * @param handshakes how many handshakes of the listener are in progress
      */
     default boolean isBusy(int handshakes) {
         return false;

@@ -28,6 +28,9 @@ public interface ConnectionHandler {
     /** So many bytes of packets have been handed to the socket, or to TLS and WebSocket above it. */
     default void onSent(int bytes) {}
 
+    /** {@link Connection#isAbandoned()} has turned true while reading is paused. The client may still read. */
+    default void onAbandoned() {}
+
     /** {@link Connection#isWritable()} has turned true again. */
     void onWritable();
 

@@ -17,6 +17,12 @@ public sealed interface AuthDecision {
     /** Nobody can tell now; the client may try again. */
     AuthDecision UNAVAILABLE = new Deny(ReasonCode.SERVER_UNAVAILABLE, "authentication is not available");
 
+    /**
+     * Like {@link #UNAVAILABLE}, with evidence that does not depend on this client, such as a failed probe. A node that refuses all
+     * clients with it for 10 s is not ready.
+     */
+    AuthDecision OUTAGE = new Deny(ReasonCode.SERVER_UNAVAILABLE, "the authentication server is unreachable");
+
     /** For a client that is not among an authenticator's users. An unverified name is refused even where anonymous clients are allowed, since rules go by names. */
     static AuthDecision stranger(ClientInfo client) {
         return client.claimsName() ? new Unknown(BAD_CREDENTIALS) : UNKNOWN;

@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.overload.ClientSource;
 
 /**
  * A connected client, as plug-ins see it.
@@ -56,6 +57,11 @@ public record ClientInfo(
     /** The address of the client, without its port. */
     public InetAddress address() {
         return connection.remote().getAddress();
+    }
+
+    /** The client as fair queues know it. All addresses of an IPv6 /64 are one host. */
+    public ClientSource source() {
+        return new ClientSource(Network.ofHost(address()), username == null ? "" : username, clientId);
     }
 
     /** Whether it has a user name that is its own word, and not that of a certificate. */

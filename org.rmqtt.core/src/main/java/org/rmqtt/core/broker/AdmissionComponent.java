@@ -14,7 +14,7 @@ import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.plugin.Readiness;
 import org.rmqtt.core.client.AdmissionWatch;
 
-/** Reports a node that refuses all clients: at a capacity limit with an alarm, and otherwise as not ready. */
+/** Reports a node that refuses all clients: as not ready if no client can be the cause, and otherwise with an alarm. */
 @Component(configurationPolicy = ConfigurationPolicy.IGNORE)
 public final class AdmissionComponent implements AlarmSource, Readiness {
     private final Broker broker;
@@ -25,18 +25,18 @@ public final class AdmissionComponent implements AlarmSource, Readiness {
         broker = holder.broker();
     }
 
-    private Optional<String> outage(boolean isCapacityLimit) {
+    private Optional<String> outage(boolean isNodeFailure) {
         return broker.gate()
                 .admissions()
                 .outage(broker.env().nanoTime())
-                .filter(outage -> outage.isCapacityLimit() == isCapacityLimit)
+                .filter(outage -> outage.isNodeFailure() == isNodeFailure)
                 .map(AdmissionWatch.Outage::text);
     }
 
     @Override
     public List<AlarmSource.Condition> conditions() {
         return Stream.concat(
-                        outage(true).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream(),
+                        outage(false).map(text -> new AlarmSource.Condition("listeners", ADMISSION, text)).stream(),
                         broker
                                 .stateMeter()
                                 .alarm()
@@ -59,7 +59,7 @@ public final class AdmissionComponent implements AlarmSource, Readiness {
     public String trouble() {
         Set<String> awaited = broker.hooks().awaitedBundles();
         return awaited.isEmpty()
-                ? outage(false).orElse("")
+                ? outage(true).orElse("")
                 : "clients are refused while a security plug-in is not running: " + String.join(", ", awaited);
     }
 }

@@ -98,8 +98,8 @@ public final class BrokerComponent {
         @AttributeDefinition(
                 name = "Slow down connections when busy",
                 description = "Whether a busy node slows down new connections, so that connected clients keep their"
-                        + " CPU time. While a listener has 32 handshakes in progress, it then waits 10 ms after each"
-                        + " accept. No client is refused.")
+                        + " CPU time. A listener that is processing 32 CONNECT packets then lets further ones"
+                        + " wait. No client is refused.")
         @Takes
         boolean busy_check__enable() default true;
 

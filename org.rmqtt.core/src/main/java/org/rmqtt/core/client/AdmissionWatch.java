@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
 
 /** Detects that the node refuses every client, for a reason that is not the client's fault. Thread-safe. */
 public final class AdmissionWatch {
@@ -14,6 +15,13 @@ public final class AdmissionWatch {
     private static final Set<ReasonCode> SERVER_FAULTS =
             Set.of(ReasonCode.SERVER_UNAVAILABLE, ReasonCode.SERVER_BUSY, ReasonCode.QUOTA_EXCEEDED);
 
+    static final Refusal STORAGE_NOT_OPEN =
+            new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage has not opened yet");
+
+    /** No client can cause these. Any other streak may come from one client that retries while nobody else connects. */
+    private static final Set<Refusal> NODE_FAILURES =
+            Set.of(STORAGE_NOT_OPEN, Refusal.of((AuthDecision.Deny) AuthDecision.OUTAGE));
+
     private record Streak(long firstNanos, long lastNanos, Refusal last) {
         boolean hasEnded(long nowNanos) {
             return nowNanos - lastNanos >= WINDOW_NANOS;
@@ -21,7 +29,7 @@ public final class AdmissionWatch {
     }
 
     /** An outage, with the reason of the last refusal. */
-    public record Outage(String text, boolean isCapacityLimit) {}
+    public record Outage(String text, boolean isNodeFailure) {}
 
     private volatile @Nullable Streak streak;
 
@@ -50,6 +58,6 @@ public final class AdmissionWatch {
                         !current.hasEnded(nowNanos) && current.lastNanos - current.firstNanos >= WINDOW_NANOS)
                 .map(current -> new Outage(
                         "every CONNECT has been refused for 10 s: " + current.last.detail(),
-                        current.last.reason() != ReasonCode.SERVER_UNAVAILABLE));
+                        NODE_FAILURES.contains(current.last)));
     }
 }

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.ClientInfo;
@@ -72,20 +73,25 @@ final class AuthenticationChain {
         return null;
     }
 
+    /** The CONNECT that waits for the chain. */
+    interface Caller {
+        /** An authenticator is working on this result. */
+        void awaits(PendingResult<?> result);
+
+        /** The authenticator has dropped its work, because the client has left. No outcome follows. */
+        void onDropped();
+    }
+
     /** Asks about a CONNECT; the outcome comes at once or later, on the loop. */
-    void authenticate(byte[] password, SessionLoop loop, Consumer<Outcome> then) {
+    void authenticate(byte[] password, SessionLoop loop, Caller caller, Consumer<Outcome> then) {
         if (next == authenticators.length) {
             then.accept(nobodyKnows());
             return;
         }
         Ranked.Named<Authenticator> asked = authenticators[next++];
-        CompletionStage<AuthDecision> stage;
-        try {
-            stage = isAsked(asked.service())
-                    ? asked.service().authenticate(client, password)
-                    : CompletableFuture.completedFuture(AuthDecision.UNKNOWN);
-        } catch (RuntimeException | LinkageError e) {
-            stage = CompletableFuture.failedFuture(e);
+        CompletionStage<AuthDecision> stage = ask(asked.service(), password);
+        if (stage instanceof PendingResult<?> result) {
+            caller.awaits(result);
         }
         PluginAnswers.orNow(
                 loop,
@@ -95,15 +101,29 @@ final class AuthenticationChain {
                     if (outcome != null) {
                         then.accept(outcome);
                     } else if (version == hooks.authenticators().version()) {
-                        authenticate(password, loop, then);
+                        authenticate(password, loop, caller, then);
                     } else {
-                        new AuthenticationChain(hooks, client).authenticate(password, loop, then);
+                        new AuthenticationChain(hooks, client).authenticate(password, loop, caller, then);
                     }
                 },
                 failure -> {
+                    if (PendingResult.wasDropped(stage)) {
+                        caller.onDropped();
+                        return;
+                    }
                     hooks.failed(asked.name(), failure);
                     then.accept(take(AuthDecision.UNAVAILABLE, asked.name()));
                 });
+    }
+
+    private CompletionStage<AuthDecision> ask(Authenticator authenticator, byte[] password) {
+        try {
+            return isAsked(authenticator)
+                    ? authenticator.authenticate(client, password)
+                    : CompletableFuture.completedFuture(AuthDecision.UNKNOWN);
+        } catch (RuntimeException | LinkageError e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** Asks about a connected client. It stays what it is if who has let it in is not there, or if somebody fails. */

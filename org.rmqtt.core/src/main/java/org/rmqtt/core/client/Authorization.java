@@ -1,20 +1,26 @@
 package org.rmqtt.core.client;
 
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.plugin.Addressing;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.TopicRule;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.tenant.Tenant;
+import org.rmqtt.api.throttle.ThrottleReason;
+import org.rmqtt.api.throttle.ThrottleReporter;
 import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.plugin.Ranked;
 
@@ -23,6 +29,8 @@ import org.rmqtt.core.plugin.Ranked;
  * a client is decided here, as is an operator's question about one. Confined to the client's loop.
  */
 final class Authorization {
+    private static final Verdict CLIENT_LEFT = new Verdict.Unavailable("the client closed the connection", false);
+
     private final Hooks hooks;
     private final Ranked<Authorizer> authorizers;
     private final Ranked<Addressing> addressings;
@@ -38,6 +46,10 @@ final class Authorization {
     private boolean publishesFreely;
     private boolean subscribesFreely;
     private boolean isClosed;
+    private ThrottleReporter throttled = ThrottleReporter.NONE;
+
+    /** The verdicts that are awaited; null until the first. */
+    private List<PendingResult<?>> pending;
 
     /** Null until the client subscribes under the current rules. */
     private Authorizer.Stance onOrdinaryFilters;
@@ -56,6 +68,10 @@ final class Authorization {
         this.room = room;
         this.loop = loop;
         reset(client);
+    }
+
+    void setThrottleReporter(ThrottleReporter reporter) {
+        throttled = reporter;
     }
 
     /** The client as the hooks that decide see it. */
@@ -241,9 +257,27 @@ final class Authorization {
         return client.superuser() ? Permission.SUPERUSER : new Question(request, onLater).begin();
     }
 
+    /** The client has left, so that authorizers may drop its queued requests. */
+    void abandon() {
+        if (pending != null) {
+            pending.forEach(PendingResult::abandon);
+        }
+    }
+
+    private void track(PendingResult<?> verdict) {
+        pending = pending == null ? new ArrayList<>(1) : pending;
+        pending.add(verdict);
+        if (isClosed) {
+            abandon();
+        } else if (verdict.isThrottled()) {
+            throttled.report(null, client.username(), client.address(), ThrottleReason.AUTHORIZATION_CHECKS);
+        }
+    }
+
     /** Gives back the room of what is kept. */
     void close() {
         isClosed = true;
+        abandon();
         if (kept != null) {
             kept.clear();
         }
@@ -303,12 +337,22 @@ final class Authorization {
                 return Permission.of(false, unavailable.reason(), unavailable.disconnect(), false);
             }
             hasWaited = true;
+            CompletionStage<? extends Verdict> stage = ((Verdict.Later) verdict).stage();
+            if (stage instanceof PendingResult<?> result) {
+                track(result);
+            }
             PluginAnswers.on(
-                    loop, ((Verdict.Later) verdict).stage(), this::answered, failure -> answered(failed(failure)));
+                    loop,
+                    stage,
+                    value -> answered(stage, value),
+                    failure -> answered(stage, PendingResult.wasDropped(stage) ? CLIENT_LEFT : failed(failure)));
             return null;
         }
 
-        private void answered(Verdict verdict) {
+        private void answered(CompletionStage<?> stage, Verdict verdict) {
+            if (pending != null) {
+                pending.remove(stage);
+            }
             // those who are next may have been replaced meanwhile
             Permission permission =
                     verdict instanceof Verdict.Abstain && stamp() != askedAt ? ask(request, onLater) : take(verdict);

@@ -13,7 +13,7 @@ import org.rmqtt.core.env.Environment;
  */
 public final class BusyCheck {
 
-    /** An overloaded node runs this many handshakes of a listener at once without a delay. */
+    /** An overloaded node runs this many handshakes of a listener at once. */
     static final int HANDSHAKES_WHILE_OVERLOADED = 32;
 
     private final Environment env;
@@ -48,7 +48,7 @@ public final class BusyCheck {
         thresholds = newThresholds;
     }
 
-    /** Whether a listener with so many handshakes in progress should delay its next connection. */
+    /** Whether a listener with so many handshakes in progress should let the next one wait. */
     public boolean isBusy(int handshakes) {
         Thresholds now = thresholds;
         if (!now.isEnabled()) {

@@ -196,6 +196,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     /** The authenticators have let the client in; the will may be null. */
     void letIn(ClientInfo info, AuthenticationChain.Outcome login, Authorization.Request will, int tenantsVersion) {
         authorization = nodeAccess().authorization(connection.loop(), info);
+        authorization.setThrottleReporter(context.services().throttled());
         review = new AccessReview(this, login, will, tenantsVersion);
     }
 
@@ -403,6 +404,9 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             // reading is paused only between packets
             account.charge(Steps.ofBytes(bytes));
         }
+        if (connecting != null) {
+            connecting.onReceived(bytes);
+        }
         contexts.connections(connection.loop()).detectPause(connection.lastReadNanos());
         if (throttle != null) {
             long now = context().env().nanoTime();
@@ -429,6 +433,13 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
             if (connection.isWritable()) {
                 release(Hold.UNWRITABLE);
             }
+        }
+    }
+
+    @Override
+    public void onAbandoned() {
+        if (state == State.CONNECTING) {
+            connecting.onAbandoned();
         }
     }
 

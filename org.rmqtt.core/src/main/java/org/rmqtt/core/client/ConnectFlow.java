@@ -39,7 +39,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The stages from a CONNECT to its CONNACK, from top to bottom: checks, authentication, authorization, admission, the {@link SessionClaim},
+ * The stages from a CONNECT to its CONNACK, from top to bottom: checks, the {@link HandshakeSlot},
+ * authentication, authorization, admission, the {@link SessionClaim},
  * and the reply. Confined to the connection's loop. Nothing is read from the client while a stage waits.
  */
 final class ConnectFlow {
@@ -48,6 +49,9 @@ final class ConnectFlow {
     private static final Refusal SHUTTING_DOWN =
             new Refusal(ReasonCode.SERVER_SHUTTING_DOWN, "the broker is shutting down");
 
+    private static final Refusal QUEUE_FULL =
+            new Refusal(ReasonCode.SERVER_BUSY, "too many connections are waiting for a handshake slot");
+
     private final ClientConnection client;
     private final Connection connection;
     private final LoopContexts contexts;
@@ -55,6 +59,8 @@ final class ConnectFlow {
     private Connect connect;
     private ConnectCheck check;
     private SessionClaim sessionClaim;
+    private HandshakeSlot slot;
+    private long receivedBytes;
     private ClientInfo info;
     private Will will;
     private PropertySet accepted;
@@ -141,10 +147,30 @@ final class ConnectFlow {
                 && (services().node().incarnation() < BrokerState.FIRST_STANDALONE_INDEX
                         || services().registry().get(clientId) != null)) {
             // the end of the stream may be right behind the CONNECT
-            connection.loop().afterInput(this::authenticate);
+            connection.loop().afterInput(() -> withSlot(this::authenticate));
         } else {
-            authenticate();
+            withSlot(this::authenticate);
         }
+    }
+
+    /** Counts the memory that the connection holds while it waits. */
+    void onReceived(int bytes) {
+        receivedBytes += bytes;
+    }
+
+    private void withSlot(Runnable next) {
+        if (closed) {
+            return;
+        }
+        slot = new HandshakeSlot(connection, info, services().throttled());
+        slot.acquire(
+                receivedBytes,
+                () -> {
+                    if (!closed) {
+                        next.run();
+                    }
+                },
+                () -> refuse(QUEUE_FULL));
     }
 
     // ---- authentication
@@ -157,18 +183,21 @@ final class ConnectFlow {
         client.context().counters().add(Counter.AUTHENTICATE);
         String method = connect.properties().string(Property.AUTHENTICATION_METHOD);
         if (method != null) {
+            // the client sets the pace of the exchange, so it holds no slot meanwhile
+            slot.release();
             enhanced = EnhancedAuthFlow.forConnect(
                     client,
                     info,
                     method,
-                    () -> authenticated(new AuthenticationChain.Outcome(AuthDecision.ALLOW, "the method " + method, 0)),
+                    () -> withSlot(() -> authenticated(
+                            new AuthenticationChain.Outcome(AuthDecision.ALLOW, "the method " + method, 0))),
                     this::refuse);
             if (enhanced != null) {
                 enhanced.begin(connect.properties().binary(Property.AUTHENTICATION_DATA));
             }
         } else {
             new AuthenticationChain(services().hooks(), info)
-                    .authenticate(connect.password(), connection.loop(), this::authenticated);
+                    .authenticate(connect.password(), connection.loop(), slot, this::authenticated);
         }
     }
 
@@ -177,6 +206,7 @@ final class ConnectFlow {
             refuse(Refusal.of(deny));
             return;
         }
+        slot.onAuthenticated();
         if (login.by() == null) {
             client.context().counters().add(Counter.AUTH_ANONYMOUS);
         }
@@ -339,7 +369,7 @@ final class ConnectFlow {
             return;
         }
         if (client.context().delivery().persistence().journal().node().awaitsRecovery()) {
-            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage has not opened yet"));
+            refuse(AdmissionWatch.STORAGE_NOT_OPEN);
             return;
         }
         SessionServices services = client.context().services();
@@ -448,6 +478,7 @@ final class ConnectFlow {
         if (will != null) {
             refuse(new Refusal(ReasonCode.SERVER_BUSY, "the node joined a cluster during CONNECT"));
             closed = true;
+            onAbandoned();
             dropWill();
         }
     }
@@ -520,6 +551,9 @@ final class ConnectFlow {
     void refuse(Refusal refusal) {
         client.refused();
         count(refusal.reason());
+        if (slot != null && isAuthError(refusal.reason())) {
+            slot.onBadCredentials();
+        }
         // the cluster measures its log itself, and reports the recovery without a delay
         if (refusal != SessionClaim.LOG_UNAVAILABLE
                 && refusal != SessionClaim.LEFT_BEHIND
@@ -546,10 +580,14 @@ final class ConnectFlow {
         }
     }
 
+    private static boolean isAuthError(ReasonCode reason) {
+        return reason == ReasonCode.BAD_USER_NAME_OR_PASSWORD || reason == ReasonCode.NOT_AUTHORIZED;
+    }
+
     private void count(ReasonCode reason) {
         var counters = client.context().counters();
         counters.add(Counter.CONNACK_ERROR);
-        if (reason == ReasonCode.BAD_USER_NAME_OR_PASSWORD || reason == ReasonCode.NOT_AUTHORIZED) {
+        if (isAuthError(reason)) {
             counters.add(Counter.CONNACK_AUTH_ERROR);
             if (info.username() == null) {
                 counters.add(Counter.AUTH_ANONYMOUS_ERROR);
@@ -563,11 +601,24 @@ final class ConnectFlow {
     private void settle(Counter end) {
         if (!settled) {
             settled = true;
+            if (slot != null) {
+                slot.release();
+            }
             services().cluster().endClaim(connection.id());
             client.context().counters().add(end);
             if (fetched != null) {
                 fetched.run();
             }
+        }
+    }
+
+    /** The client has closed its side of the connection, so its queued work is dropped. */
+    void onAbandoned() {
+        if (slot != null) {
+            slot.abandon();
+        }
+        if (client.authorization() != null) {
+            client.authorization().abandon();
         }
     }
 

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.security.AuthDecision;
 
 class AdmissionWatchTest {
     private static final long SECOND = 1_000_000_000;
@@ -18,17 +19,23 @@ class AdmissionWatchTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"SERVER_UNAVAILABLE, false", "QUOTA_EXCEEDED, true"})
-    void tenSecondsOfRefusalsAreAnOutageUntilAClientIsAcceptedOrNoneTries(ReasonCode reason, boolean isCapacityLimit) {
+    @CsvSource({"SERVER_UNAVAILABLE", "QUOTA_EXCEEDED"})
+    void tenSecondsOfRefusalsAreAnOutageUntilAClientIsAcceptedOrNoneTries(ReasonCode reason) {
         refuseAt(reason, 0, 9);
         assertThat(watch.outage(9 * SECOND)).isEmpty();
         refuseAt(reason, 10);
         assertThat(watch.outage(10 * SECOND))
-                .contains(new AdmissionWatch.Outage(
-                        "every CONNECT has been refused for 10 s: the cause", isCapacityLimit));
+                .contains(new AdmissionWatch.Outage("every CONNECT has been refused for 10 s: the cause", false));
         assertThat(watch.outage(20 * SECOND)).isEmpty();
         watch.accepted();
         assertThat(watch.outage(10 * SECOND)).isEmpty();
+    }
+
+    @Test
+    void anOutageThatAProbeConfirmsIsAFailureOfTheNode() {
+        LongStream.of(0, 5, 10)
+                .forEach(second -> watch.refused(Refusal.of((AuthDecision.Deny) AuthDecision.OUTAGE), second * SECOND));
+        assertThat(watch.outage(10 * SECOND).orElseThrow().isNodeFailure()).isTrue();
     }
 
     @Test

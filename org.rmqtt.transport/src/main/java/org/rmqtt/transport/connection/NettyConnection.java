@@ -13,6 +13,7 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.connection.Connection;
@@ -26,6 +27,7 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
+import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.transport.codec.decode.CodecViolation;
@@ -49,6 +51,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private final ConnectionInfo info;
     private final ConnectionGate gate;
     private final FlushQueues flushQueues;
+    private final FairSlots handshakeSlots;
     private final Runnable onNegotiated;
     private Channel channel;
     private Output output;
@@ -82,11 +85,13 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             SessionLoop loop,
             ConnectionGate gate,
             FlushQueues flushQueues,
+            FairSlots handshakeSlots,
             Runnable onNegotiated) {
         this.info = info;
         this.loop = loop;
         this.gate = gate;
         this.flushQueues = flushQueues;
+        this.handshakeSlots = handshakeSlots;
         this.onNegotiated = onNegotiated;
     }
 
@@ -174,6 +179,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
         boolean isEnd = event instanceof ChannelInputShutdownEvent || event instanceof SslCloseCompletionEvent;
         if (isEnd && closer == null) {
             inbound.end();
+            if (isOpen() && isAbandoned()) {
+                attempt(handler::onAbandoned);
+            }
         }
     }
 
@@ -383,6 +391,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public void resumeReading() {
         inbound.resumeLater(loop);
+    }
+
+    @Override
+    public Optional<FairSlots> handshakeSlots() {
+        return Optional.of(handshakeSlots);
     }
 
     @Override

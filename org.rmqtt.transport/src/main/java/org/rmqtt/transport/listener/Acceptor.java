@@ -20,14 +20,12 @@ import org.slf4j.LoggerFactory;
 final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Acceptor.class);
     private static final long PAUSE_SECONDS = 1;
-    private static final long BUSY_PAUSE_MILLIS = 10;
     private static final long WARN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Listener listener;
     private final List<SessionLoop> loops;
     private int next;
     private long lastWarning = System.nanoTime() - WARN_NANOS;
-    private long lastBusyNotice = lastWarning;
 
     Acceptor(Listener listener, List<SessionLoop> loops) {
         this.listener = listener;
@@ -37,31 +35,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
         accept((Channel) message);
-        if (ctx.channel().config().isAutoRead()
-                && listener.gate().isBusy(listener.admission().handshaking())) {
-            slowDown(ctx);
-        }
-    }
-
-    /** Further connections wait in the accept queue of the kernel, where they cost no CPU time. */
-    private void slowDown(ChannelHandlerContext ctx) {
-        ctx.channel().config().setAutoRead(false);
-        ctx.executor()
-                .schedule(() -> ctx.channel().config().setAutoRead(true), BUSY_PAUSE_MILLIS, TimeUnit.MILLISECONDS);
-        long now = System.nanoTime();
-        if (now - lastBusyNotice >= WARN_NANOS) {
-            lastBusyNotice = now;
-            LOG.info("Listener {} is slowing down new connections: the node is busy (node.busy)", listener.name());
-        }
     }
 
     void accept(Channel channel) {
         Listener.Terms terms = listener.terms();
         ListenerSettings settings = terms.settings();
-        Admission.Answer answer = listener.admission().ask(settings.limits());
-        if (answer != Admission.Answer.ADMITTED) {
+        if (!listener.admission().admit(settings.limits().maxConnections())) {
             channel.unsafe().closeForcibly();
-            warn(settings, answer);
+            warn(settings);
             return;
         }
         SessionLoop loop = nextLoop(settings.limits().workers());
@@ -88,18 +69,14 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void warn(ListenerSettings settings, Admission.Answer answer) {
+    private void warn(ListenerSettings settings) {
         long now = System.nanoTime();
         if (now - lastWarning >= WARN_NANOS) {
             lastWarning = now;
             LOG.warn(
-                    "Listener {}: {}; {} connections refused so far",
+                    "Listener {}: max_connections {} is reached; {} connections refused so far",
                     settings.name(),
-                    switch (answer) {
-                        case TOO_MANY_CONNECTIONS ->
-                            "max_connections " + settings.limits().maxConnections() + " is reached";
-                        default -> "max_handshaking_limit " + settings.limits().maxHandshaking() + " is reached";
-                    },
+                    settings.limits().maxConnections(),
                     listener.refused());
         }
     }

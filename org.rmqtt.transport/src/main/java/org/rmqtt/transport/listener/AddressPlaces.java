@@ -8,7 +8,7 @@ import org.rmqtt.api.security.Network;
 
 /** The connections of one listener by the host that they come from, and those that wait for a place. Thread-safe. */
 final class AddressPlaces {
-    /** Who waits counts as a handshake of the listener, and one host is not to take all of these. */
+    /** Connections of one host that may wait; further ones are refused. */
     static final int MAX_WAITING = 16;
 
     private final Map<Network, Host> hosts = new HashMap<>();

@@ -7,46 +7,30 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Counts the connections of one listener and says whether one more may come in. Thread-safe. */
 final class Admission {
-    /** The answer to a new connection. */
-    enum Answer {
-        /** It may stay. */
-        ADMITTED,
-        /** {@code max_connections} is reached. */
-        TOO_MANY_CONNECTIONS,
-        /** {@code max_handshaking_limit} is reached. */
-        TOO_MANY_HANDSHAKES
-    }
-
     private final Set<Child> children = ConcurrentHashMap.newKeySet();
     private final AtomicInteger connections = new AtomicInteger();
-    private final AtomicInteger handshaking = new AtomicInteger();
+    private final HalfOpenConnections halfOpen;
     private final LongAdder accepted = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final AddressPlaces places = new AddressPlaces();
 
-    /** Counts a new connection in if there is room for it. */
-    Answer ask(ListenerSettings.Limits limits) {
-        if (connections.incrementAndGet() > limits.maxConnections()) {
+    Admission(HalfOpenConnections halfOpen) {
+        this.halfOpen = halfOpen;
+    }
+
+    /** Counts a new connection in if there is room for it, or if a stalled handshake can make room. */
+    boolean admit(int maxConnections) {
+        if (connections.incrementAndGet() > maxConnections && !halfOpen.evictStalled(System.nanoTime())) {
             connections.decrementAndGet();
             refused.increment();
-            return Answer.TOO_MANY_CONNECTIONS;
-        }
-        if (handshaking.incrementAndGet() > limits.maxHandshaking()) {
-            handshaking.decrementAndGet();
-            connections.decrementAndGet();
-            refused.increment();
-            return Answer.TOO_MANY_HANDSHAKES;
+            return false;
         }
         accepted.increment();
-        return Answer.ADMITTED;
+        return true;
     }
 
     void add(Child child) {
         children.add(child);
-    }
-
-    void handshakeDone() {
-        handshaking.decrementAndGet();
     }
 
     void left(Child child) {
@@ -59,8 +43,8 @@ final class Admission {
         return children;
     }
 
-    int handshaking() {
-        return handshaking.get();
+    HalfOpenConnections halfOpen() {
+        return halfOpen;
     }
 
     int connections() {
@@ -79,7 +63,7 @@ final class Admission {
         return places;
     }
 
-    /** One that was admitted finds no place among those of its address. */
+    /** One that was admitted has been closed because of a limit. */
     void turnedAway() {
         refused.increment();
     }

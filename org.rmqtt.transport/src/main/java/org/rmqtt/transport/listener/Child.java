@@ -2,6 +2,7 @@ package org.rmqtt.transport.listener;
 
 import io.netty.channel.Channel;
 import io.netty.util.concurrent.Future;
+import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +25,7 @@ final class Child {
     private volatile List<ClientTrust.Serial> certificates = List.of();
     private Consumer<String> refused;
     private Future<?> timer;
+    private HalfOpenConnections.Entry halfOpen;
 
     Child(Channel channel, Admission admission, Duration timeout) {
         this.channel = channel;
@@ -40,7 +42,36 @@ final class Child {
      */
     void start(Consumer<String> log) {
         refused = log;
-        timer = channel.eventLoop().schedule(this::onTimeout, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        timer = channel.eventLoop()
+                .schedule(() -> onCurrentLoop(this::expire), timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** Counts the connection as half-open for this address, instead of the previous one. On the channel's loop. */
+    void setAddress(InetAddress address) {
+        leaveHalfOpen();
+        if (channel.isOpen()) {
+            halfOpen = admission.halfOpen().add(address, System.nanoTime(), this::evictLater);
+        }
+    }
+
+    private void leaveHalfOpen() {
+        if (halfOpen != null) {
+            halfOpen.remove();
+            halfOpen = null;
+        }
+    }
+
+    /** Closes the connection to make room, unless it has had its CONNACK by then; from any thread. */
+    void evictLater() {
+        channel.eventLoop().execute(() -> onCurrentLoop(this::evict));
+    }
+
+    private void evict() {
+        if (!isNegotiated && channel.isOpen()) {
+            admission.turnedAway();
+            refused.accept("the listener is full, and this connection has not completed its handshake");
+            closeNow();
+        }
     }
 
     /** The stages before MQTT are over. */
@@ -53,7 +84,7 @@ final class Child {
         if (!isNegotiated) {
             isNegotiated = true;
             timer.cancel(false);
-            admission.handshakeDone();
+            leaveHalfOpen();
         }
     }
 
@@ -120,13 +151,13 @@ final class Child {
         }
     }
 
-    private void onTimeout() {
+    private void onCurrentLoop(Runnable task) {
         NettyConnection opened = connection;
         if (opened == null) {
-            expire();
+            task.run();
         } else {
-            // the connection may have moved to another loop, while this timer stayed
-            onLoop(opened, this::expire);
+            // the connection may have moved to another loop, while this task stayed
+            onLoop(opened, task);
         }
     }
 
@@ -148,7 +179,7 @@ final class Child {
         }
         if (!isNegotiated) {
             isNegotiated = true;
-            admission.handshakeDone();
+            leaveHalfOpen();
         }
         admission.left(this);
     }

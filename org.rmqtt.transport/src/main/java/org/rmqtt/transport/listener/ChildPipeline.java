@@ -59,6 +59,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
             return;
         }
         child.start(this::onRefused);
+        child.setAddress(remote.getAddress());
         if (settings.proxyTimeout() == null) {
             takePlace();
         } else {
@@ -69,6 +70,7 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
     private void onProxyHeader(ProxyHeader header) {
         remote = header.remote() == null ? remote : header.remote();
         local = header.local() == null ? local : header.local();
+        child.setAddress(remote.getAddress());
         takePlace();
     }
 
@@ -111,9 +113,15 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
         } else if (certificates == null) {
             upgrade();
         } else {
+            PacedTlsInput paced =
+                    new PacedTlsInput(listener.handshakes().pacer(channel.eventLoop()), remote, child::evictLater);
+            channel.pipeline().addLast(paced);
             channel.pipeline()
-                    .addLast(new TlsStage(
-                            certificates, settings.limits().handshakeTimeout(), this::onRefused, this::onSecure));
+                    .addLast(
+                            new TlsStage(certificates, settings.limits().handshakeTimeout(), this::onRefused, chain -> {
+                                channel.pipeline().remove(paced);
+                                onSecure(chain);
+                            }));
         }
     }
 
@@ -161,8 +169,13 @@ final class ChildPipeline extends ChannelInitializer<Channel> {
 
     private void open() {
         ConnectionInfo info = new ConnectionInfo(settings.name(), remote, local, certificate, settings.policy());
-        NettyConnection connection =
-                new NettyConnection(info, loop, listener.gate(), listener.flushQueues(), child::onNegotiated);
+        NettyConnection connection = new NettyConnection(
+                info,
+                loop,
+                listener.gate(),
+                listener.flushQueues(),
+                listener.handshakes().slots(),
+                child::onNegotiated);
         child.become(connection);
         channel.pipeline().addLast(connection);
     }

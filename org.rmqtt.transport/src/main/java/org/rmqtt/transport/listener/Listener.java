@@ -40,7 +40,8 @@ final class Listener implements ListenerInfo {
     private final SessionLoops loops;
     private final ConnectionGate gate;
     private final FlushQueues flushQueues;
-    private final Admission admission = new Admission();
+    private final Admission admission;
+    private final HandshakeLimits handshakes;
     private final RefusalLog refusals = new RefusalLog(LOG::info);
     private final Duration certificateInterval;
     private final Revocations revocations;
@@ -76,6 +77,10 @@ final class Listener implements ListenerInfo {
         this.terms = new Terms(settings, null);
         this.loops = loops;
         this.gate = gate;
+        this.admission = new Admission(new HalfOpenConnections(
+                Math.max(HalfOpenConnections.DEFAULT_LIMIT, settings.limits().maxHandshaking()),
+                gate.throttleReporter()));
+        this.handshakes = new HandshakeLimits(settings, gate, loops.all().get(0)::execute);
         this.flushQueues = new FlushQueues(loops.all());
     }
 
@@ -128,6 +133,7 @@ final class Listener implements ListenerInfo {
             throw e;
         }
         closeUnused(old.certificates(), fresh.certificates());
+        handshakes.slots().setLimit(next.limits().maxHandshaking());
         closeRevoked();
         trouble = "";
         LOG.info("Listener {} reconfigured; the settings apply to new connections", next.name());
@@ -275,6 +281,7 @@ final class Listener implements ListenerInfo {
         Channel channel = ServerChannels.datagrams(loops.mechanism());
         channel.config().setOption(ChannelOption.SO_RCVBUF, UDP_BUFFER_BYTES);
         channel.config().setOption(ChannelOption.SO_SNDBUF, UDP_BUFFER_BYTES);
+        channel.pipeline().addLast(new PacedQuicInput(handshakes::pacer, admission::turnedAway));
         quic.put(
                 channel,
                 new QuicServer(
@@ -334,6 +341,10 @@ final class Listener implements ListenerInfo {
         return refusals;
     }
 
+    HandshakeLimits handshakes() {
+        return handshakes;
+    }
+
     Admission admission() {
         return admission;
     }
@@ -366,7 +377,7 @@ final class Listener implements ListenerInfo {
 
     @Override
     public long refused() {
-        return admission.refused();
+        return admission.refused() + handshakes.slots().dropped();
     }
 
     @Override

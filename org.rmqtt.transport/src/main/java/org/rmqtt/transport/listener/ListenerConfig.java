@@ -70,7 +70,7 @@ import org.rmqtt.api.config.Takes;
             description = "Maximum number of connections that the operating system queues until they are accepted. "
                     + "The operating system applies its own upper limit.")
     @Takes(from = "1", change = ANEW)
-    int backlog() default 512;
+    int backlog() default 4096;
 
     /** TCP_NODELAY of connections. */
     @AttributeDefinition(
@@ -135,11 +135,11 @@ import org.rmqtt.api.config.Takes;
     @Takes(value = Takes.Form.SIZE_OR_ZERO, from = "64", to = "4GB", change = NEW)
     String max__bytes__per__second() default "0";
 
-    /** Connections at a time whose CONNECT has not been accepted; more are closed at once. */
+    /** CONNECT packets that are processed at once; more wait. */
     @AttributeDefinition(
             name = "max_handshaking_limit",
-            description = "Maximum number of concurrent connections whose CONNECT has not been accepted yet. Further "
-                    + "connections are closed immediately.")
+            description = "Maximum number of CONNECT packets that are processed at once. Further "
+                    + "connections wait for their turn, for at most handshake_timeout.")
     @Takes(from = "1", change = NEW)
     int max__handshaking__limit() default 500;
 

@@ -6,10 +6,14 @@ import static org.rmqtt.transport.codec.Bytes.of;
 import static org.rmqtt.transport.codec.Bytes.packet;
 import static org.rmqtt.transport.codec.Bytes.raw;
 
+import io.netty.channel.EventLoop;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import javax.net.SocketFactory;
 import org.junit.jupiter.api.BeforeAll;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.transport.fixture.LogLines;
@@ -82,6 +87,47 @@ class GoneClientsTest {
             assertThat(log.troubles()).isEmpty();
             assertThat(log.with(" rejected ")).isEmpty();
         }
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.rmqtt.transport.fixture.TestLoops#mechanisms")
+    void loseNoPacketWhileTheirTlsHandshakeWaitsForItsTurn(String mechanism) throws Exception {
+        try (Listening server = listening(mechanism, "tls")) {
+            CountDownLatch published = new CountDownLatch(1);
+            server.gate.intercept((served, packet) -> {
+                if (packet instanceof Publish) {
+                    published.countDown();
+                }
+                return false;
+            });
+            for (SessionLoop each : server.loops.all()) {
+                EventLoop loop = each.unwrap(EventLoop.class);
+                HandshakePacer pacer = server.listener.handshakes().pacer(loop);
+                for (int host = 1; host <= 200; host++) {
+                    InetSocketAddress address = new InetSocketAddress("127.0.1." + host, 1);
+                    loop.execute(new EndlessHandshake(pacer, address, published)::run);
+                }
+            }
+            try (TestClient client = client("tls", server)) {
+                client.send(of(CONNECT, packet(0x30, "t", raw("last"))));
+                client.shutdownOutput();
+                assertThat(published.await(1, TimeUnit.MINUTES)).isTrue();
+                server.gate.take().awaitClosed();
+            }
+        }
+    }
+
+    private record EndlessHandshake(HandshakePacer pacer, InetSocketAddress address, CountDownLatch until)
+            implements HandshakePacer.Step {
+        @Override
+        public void run() {
+            if (until.getCount() > 0) {
+                pacer.enqueue(address, false, 0, this);
+            }
+        }
+
+        @Override
+        public void drop() {}
     }
 
     private static void beforeMqtt(Listening server) throws IOException {

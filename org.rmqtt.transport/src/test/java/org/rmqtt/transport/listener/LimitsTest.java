@@ -2,13 +2,15 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.Duration;
+import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.overload.ClientSource;
+import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.packet.Connect;
+import org.rmqtt.api.throttle.ThrottleReporter;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.Served;
 import org.rmqtt.transport.fixture.TestClient;
@@ -40,40 +42,58 @@ class LimitsTest {
     }
 
     @Test
-    void refusesMoreHandshakesThanAllowedUntilOneIsDone() throws Exception {
+    void silentSocketsHoldNoHandshakeSlot() throws Exception {
         try (Listening server = new Listening("max_handshaking_limit", 1);
-                TestClient first = new TestClient(server.listener.boundAddress())) {
-            server.gate.take();
-            try (TestClient second = new TestClient(server.listener.boundAddress())) {
-                second.expectClosed();
-            }
-            first.connect(MqttVersion.V5);
-            try (TestClient third = new TestClient(server.listener.boundAddress())) {
-                third.connect(MqttVersion.V5);
-            }
+                TestClient silent = new TestClient(server.listener.boundAddress());
+                TestClient second = new TestClient(server.listener.boundAddress())) {
+            FairSlots slots = server.gate.take().connection().handshakeSlots().orElseThrow();
+            assertThat(List.of(acquire(slots), acquire(slots))).containsExactly(true, false);
+            second.connect(MqttVersion.V5);
+            silent.connect(MqttVersion.V5);
         }
+    }
+
+    private static boolean acquire(FairSlots slots) {
+        return slots.request(new ClientSource("host", "user", "id"), granted -> {}, () -> {})
+                .acquire(0);
     }
 
     @Test
     void aBusyNodeSlowsConnectionsAndRefusesNone() throws Exception {
-        List<TestClient> clients = new ArrayList<>();
-        AtomicInteger most = new AtomicInteger();
         try (Listening server = new Listening()) {
-            server.gate.setBusy(handshakes -> most.accumulateAndGet(handshakes, Math::max) > 0);
-            long start = System.nanoTime();
-            for (int i = 0; i < 6; i++) {
-                clients.add(new TestClient(server.listener.boundAddress()));
-                server.gate.take();
-            }
-            // only a lower bound, which a slow machine cannot violate
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(40));
-            for (TestClient client : clients) {
-                client.connect(MqttVersion.V5);
-                client.close();
-            }
-            assertThat(most.get()).isGreaterThanOrEqualTo(5);
+            server.gate.setBusy(handshakes -> handshakes >= 2);
+            FairSlots slots = server.listener.handshakes().slots();
+            assertThat(List.of(acquire(slots), acquire(slots), acquire(slots))).containsExactly(true, true, false);
             assertThat(server.listener.refused()).isZero();
         }
+    }
+
+    @Test
+    void evictsAStalledHandshakeButNoConnectedClient() throws Exception {
+        try (Listening server = new Listening();
+                TestClient connected = new TestClient(server.listener.boundAddress());
+                TestClient silent = new TestClient(server.listener.boundAddress())) {
+            connected.connect(MqttVersion.V5);
+            server.gate.take();
+            server.gate.take();
+            HalfOpenConnections halfOpen = server.listener.admission().halfOpen();
+            long later = System.nanoTime() + HalfOpenConnections.STALLED_NANOS;
+            assertThat(List.of(halfOpen.evictStalled(later), halfOpen.evictStalled(later)))
+                    .containsExactly(true, false);
+            silent.expectClosed();
+            assertThat(server.listener.refused()).isOne();
+        }
+    }
+
+    @Test
+    void theAddressWithTheMostHalfOpenConnectionsLosesItsOldest() throws Exception {
+        HalfOpenConnections halfOpen = new HalfOpenConnections(4, ThrottleReporter.NONE);
+        List<Integer> evicted = new ArrayList<>();
+        for (int i : List.of(0, 1, 2, 3, 4, 5)) {
+            halfOpen.add(InetAddress.getByName(i == 0 ? "127.0.0.1" : "127.0.0.2"), 0, () -> evicted.add(i));
+        }
+        assertThat(halfOpen.evictStalled(1)).isFalse();
+        assertThat(evicted).containsExactly(1, 2);
     }
 
     @Test

@@ -21,6 +21,7 @@ public final class ServerOutage implements AlarmSource {
     private long loggedNanos = System.nanoTime() - REPEAT_NANOS;
     private boolean isLogged;
     private boolean hasFailedSinceProbe;
+    private volatile boolean hasProbeFailed;
     private volatile List<Condition> conditions = List.of();
 
     /** For the plug-in of this name. */
@@ -32,17 +33,18 @@ public final class ServerOutage implements AlarmSource {
     public synchronized AuthDecision failed(String why) {
         failures.increment();
         hasFailedSinceProbe = true;
-        probeFailed(why);
+        conditions = List.of(alarm(plugin, why));
         if (System.nanoTime() - loggedNanos >= REPEAT_NANOS) {
             loggedNanos = System.nanoTime();
             isLogged = true;
             LOG.error("{} refuses new clients, because a request to its server failed: {}", plugin, why);
         }
-        return AuthDecision.UNAVAILABLE;
+        return hasProbeFailed ? AuthDecision.OUTAGE : AuthDecision.UNAVAILABLE;
     }
 
     /** A request has succeeded. */
     public synchronized void answered() {
+        hasProbeFailed = false;
         conditions = List.of();
         if (isLogged) {
             isLogged = false;
@@ -52,11 +54,13 @@ public final class ServerOutage implements AlarmSource {
 
     /** A probe has not reached the server. {@code why} must not contain a secret. */
     public void probeFailed(String why) {
+        hasProbeFailed = true;
         conditions = List.of(alarm(plugin, why));
     }
 
     /** A probe has reached the server. That ends the alarm unless requests still fail, as they do with a wrong query. */
     public synchronized void probeSucceeded() {
+        hasProbeFailed = false;
         if (!hasFailedSinceProbe) {
             answered();
         }

@@ -17,6 +17,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -200,16 +201,38 @@ class AuthHttpIT {
     }
 
     @Test
+    void sendsNoRequestForClientsThatHaveLeft() throws Exception {
+        settings("concurrency_limit = 1", "http_timeout = '1m'");
+        try (Peer first = Peer.of(5, "first").credentials("held", "right").dial(broker.port())) {
+            until("the slot is taken", () -> server.count("held") == 1);
+            Peer leaving = Peer.of(5, "leaving").credentials("left", "right").dial(broker.port());
+            awaitOpenRequests(2);
+            leaving.raw().close();
+            awaitOpenRequests(1);
+            server.ask("release", "");
+            first.raw().expectConnAck(0);
+            assertThat(code(broker, "ada", "right")).isZero();
+            assertThat(server.count("left")).isZero();
+        }
+    }
+
+    private static void awaitOpenRequests(int count) {
+        Pattern gauge = Pattern.compile("\"auth\\.http\\.open(\\.count)?\": ?" + count + "\\b");
+        new Api(broker).await("/stats", answer -> gauge.matcher(answer.text()).find());
+    }
+
+    @Test
     void loginsThatWaitAreBoundedAndHoldNobodyElse() throws Exception {
         settings("concurrency_limit = 8", "http_timeout = '1m'");
         try (Peer other = connect(broker, "other", "ada", "right")) {
             List<Peer> storm = new ArrayList<>();
-            for (int i = 0; i < 200; i++) {
+            for (int i = 0; i < 1000; i++) {
                 storm.add(Peer.of(5, "storm" + i).credentials("held", "right").dial(broker.port()));
             }
-            until("all places are taken", () -> server.count("held") >= 8);
+            until("all slots but the reserve are taken", () -> server.count("held") >= 7);
+            assertThat(code(broker, "ada", "right")).isZero();
             assertThat(other.publish("allow//s", 1, "")).isEqualTo(NOBODY_SUBSCRIBES);
-            assertThat(server.count("held")).isEqualTo(8);
+            assertThat(server.count("held")).isEqualTo(7);
             server.ask("release", "");
             for (Peer each : storm) {
                 each.raw().expectConnAck(0);

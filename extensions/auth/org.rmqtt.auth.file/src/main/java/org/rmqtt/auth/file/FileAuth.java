@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Collections;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -15,7 +14,6 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -48,7 +46,6 @@ import org.rmqtt.api.security.Authenticator;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Grant;
-import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
@@ -78,8 +75,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
     private final SlowChecks checks = new SlowChecks(NAME);
     private final ScheduledExecutorService watcher = SlowChecks.threads(NAME + "-watch", 1);
 
-    /** The password that has been right for each hash, so that a client that comes again costs no time. */
-    private final Map<PasswordFile.User, PasswordDigest> proven = new ConcurrentHashMap<>();
+    private final PasswordVerifier verifier = new PasswordVerifier(checks);
 
     /** Null until a file has been read. */
     private volatile Map<String, PasswordFile.User> users;
@@ -156,7 +152,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             load();
         }
         if (authorizer.reload()) {
-            proven.keySet().retainAll(new HashSet<>(users().values()));
+            verifier.retain(users().values());
             services.changed();
         }
     }
@@ -190,7 +186,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
             hashes = now.entrySet().stream()
                     .collect(Collectors.toUnmodifiableMap(
                             Map.Entry::getKey, user -> user.getValue().hash()));
-            proven.keySet().retainAll(new HashSet<>(now.values()));
+            verifier.retain(now.values());
             services.changed();
             LOG.info(
                     "Loaded password file {}: {} users{}",
@@ -233,16 +229,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
         if (password == null || user.kind() == null) {
             return CompletableFuture.completedFuture(AuthDecision.BAD_CREDENTIALS);
         }
-        if (isProven(user, client)) {
-            return CompletableFuture.completedFuture(allow(user));
-        }
-        return checks.run(password.length, () -> {
-            if (!isProven(user, client) && !user.kind().isOf(user.hash(), password)) {
-                return AuthDecision.BAD_CREDENTIALS;
-            }
-            proven.put(user, client.password());
-            return allow(user);
-        });
+        return verifier.verify(client.source(), user, password, allow(user));
     }
 
     /** Null if the files of the client's listener do not have it. */
@@ -263,10 +250,6 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
                 .listenerOf(client)
                 .map(listener -> listener.clientId(client, isAssigned))
                 .orElseGet(() -> Optional.of(client.clientId()));
-    }
-
-    private boolean isProven(PasswordFile.User user, ClientInfo client) {
-        return proven.getOrDefault(user, PasswordDigest.NONE).isSame(client.password());
     }
 
     private static AuthDecision.Allow allow(PasswordFile.User user) {
@@ -404,7 +387,7 @@ public final class FileAuth implements Authenticator, Authorizer, Users, PluginF
 
     @Override
     public Map<String, Long> counters() {
-        return Map.of("auth.file.busy", checks.refused());
+        return new TreeMap<>(Map.of("auth.file.busy", checks.refused(), "auth.file.hashes", verifier.hashes()));
     }
 
     @Override

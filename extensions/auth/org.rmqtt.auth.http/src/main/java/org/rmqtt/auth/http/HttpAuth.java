@@ -146,10 +146,14 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures,
                     client,
                     Map.of("%P", text),
                     answer -> answer.decision(client, now.config),
-                    denies ? AuthDecision.UNAVAILABLE : AuthDecision.UNKNOWN);
+                    () -> denies ? refusal(now.logins) : AuthDecision.UNKNOWN);
         } catch (CharacterCodingException e) {
             return CompletableFuture.completedFuture(denies ? AuthDecision.BAD_CREDENTIALS : AuthDecision.UNKNOWN);
         }
+    }
+
+    private static AuthDecision refusal(Service logins) {
+        return logins.isDown() ? AuthDecision.OUTAGE : AuthDecision.UNAVAILABLE;
     }
 
     @Override
@@ -170,7 +174,7 @@ public final class HttpAuth implements Authenticator, Authorizer, PluginFigures,
                 client,
                 Map.of("%A", action == Action.SUBSCRIBE ? "1" : "2", "%t", topic),
                 answer -> answer.verdict(disconnect),
-                now.config.deny__if__error()
+                () -> now.config.deny__if__error()
                         ? new Verdict.Unavailable(SILENT, disconnect || cannotBeTold)
                         : Verdict.ABSTAIN));
     }

@@ -80,8 +80,8 @@ import org.rmqtt.api.config.Takes;
     /** Nothing is sent after so many requests in a row without an answer; 0 for never. */
     @AttributeDefinition(
             name = "circuit_breaker.failures",
-            description = "Number of consecutive unanswered requests that opens the circuit breaker. No requests "
-                    + "are sent while it is open. 0 disables the circuit breaker.")
+            description = "Number of consecutive unanswered requests that opens the circuit breaker. While it is "
+                    + "open, no requests are sent for the affected clients. 0 disables the circuit breaker.")
     @Takes(from = "0")
     int circuit__breaker_failures() default 20;
 

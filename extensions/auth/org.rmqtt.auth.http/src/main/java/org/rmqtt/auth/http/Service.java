@@ -2,12 +2,12 @@ package org.rmqtt.auth.http;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpTimeoutException;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -15,28 +15,29 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLHandshakeException;
 import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.http.HttpCalls;
+import org.rmqtt.api.overload.ClientSource;
+import org.rmqtt.api.overload.FairSlots;
+import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.ClientInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The questions for one URL: a bounded number is under way, the others wait, and each has one deadline. Any thread may ask; the rest
- * is confined to the plug-in's thread.
+ * The requests for one URL. A bounded number is in flight, the others take turns, and each has one deadline for all its attempts.
+ * Thread-safe.
  */
 final class Service {
     private static final Logger LOG = LoggerFactory.getLogger(Service.class);
     private static final int MAX_BYTES = 16 << 20;
-
-    /** What a question counts as beside its texts, which bounds their number. */
-    private static final int BYTES_OF_ONE = 1024;
 
     private static final long LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int TOO_MANY_REQUESTS = 429;
@@ -52,23 +53,27 @@ final class Service {
     private final Duration timeout;
     private final Duration firstPause;
     private final CircuitBreaker breaker;
-    private final Semaphore room = new Semaphore(MAX_BYTES);
-    private final Set<Question> waiting = new LinkedHashSet<>();
+    private final FairSlots slots;
     private final AtomicLong loggedNanos = new AtomicLong(System.nanoTime() - LOG_NANOS);
-    private int underWay;
 
     /** Why the last request did not reach the service; null if it did. */
     private volatile String outage;
 
     private final class Question {
+        private final ClientSource source;
+        private final int bytes;
         private final Supplier<HttpRequest> request;
+        private final PendingResult<?> result;
         private final CompletableFuture<HttpResponse<byte[]>> response = new CompletableFuture<>();
         private final long deadline = System.nanoTime() + timeout.toNanos();
-        private Future<?> timer;
+        private volatile boolean wasQueued;
         private int retries;
 
-        Question(Supplier<HttpRequest> request) {
+        Question(ClientSource source, int bytes, Supplier<HttpRequest> request, PendingResult<?> result) {
+            this.source = source;
+            this.bytes = bytes;
             this.request = request;
+            this.result = result;
         }
 
         long leftNanos() {
@@ -93,34 +98,40 @@ final class Service {
         this.tally = tally;
         timeout = ConfigValues.parseDuration(config.http__timeout());
         firstPause = ConfigValues.parseDuration(config.http__retry_interval());
+        slots = new FairSlots(config.concurrency__limit(), MAX_BYTES);
         breaker = new CircuitBreaker(
                 config.circuit__breaker_failures(), ConfigValues.parseDuration(config.circuit__breaker_pause()));
     }
 
     /** Completes with what the answer means, or with {@code ifError} if there is none that can be used. */
-    <T> CompletionStage<T> ask(ClientInfo client, Map<String, String> more, Function<Answer, T> meaning, T ifError) {
-        Question question = new Question(() -> form.about(client, more));
-        int bytes = BYTES_OF_ONE
-                + client.clientId().length()
-                + String.valueOf(client.username()).length()
-                + more.values().stream().mapToInt(String::length).sum();
-        if (room.tryAcquire(bytes)) {
-            tally.open().increment();
-            question.response.whenComplete((response, failure) -> {
-                room.release(bytes);
-                tally.open().decrement();
-            });
-            thread.execute(() -> enqueue(question));
-        } else {
-            question.unsent("the request queue is full");
-        }
-        return question.response
+    <T> CompletionStage<T> ask(
+            ClientInfo client, Map<String, String> more, Function<Answer, T> meaning, Supplier<T> ifError) {
+        PendingResult<T> result = new PendingResult<>();
+        int bytes = more.values().stream().mapToInt(String::length).sum();
+        Question question = new Question(client.source(), bytes, () -> form.about(client, more), result);
+        tally.open().increment();
+        question.response
                 .thenApply(response ->
                         meaning.apply(Answer.of(response.statusCode(), response.headers(), response.body())))
-                .exceptionally(failure -> {
-                    report(failure.getCause());
-                    return ifError;
+                .whenComplete((value, failure) -> {
+                    tally.open().decrement();
+                    if (question.response.isCancelled()) {
+                        // not ifError: that may allow, and a client must not skip its check by closing its output
+                        result.cancel(false);
+                    } else if (failure == null) {
+                        result.complete(value);
+                    } else {
+                        report(failure.getCause());
+                        result.complete(ifError.get());
+                    }
                 });
+        enqueue(question);
+        return result;
+    }
+
+    /** Whether the service fails for all clients. */
+    boolean isDown() {
+        return breaker.isOutage();
     }
 
     /** What is wrong with the service, until it answers a request again. */
@@ -142,49 +153,77 @@ final class Service {
     }
 
     private void enqueue(Question question) {
-        waiting.add(question);
-        question.timer = thread.schedule(
+        Consumer<FairSlots.Request> start = granted -> thread.execute(() -> send(question, granted));
+        FairSlots.Request slot =
+                slots.request(question.source, start, () -> question.unsent("the request queue is full"));
+        if (slot.acquire(question.bytes)) {
+            start.accept(slot);
+            return;
+        }
+        question.wasQueued = true;
+        if (slot.waitsForOwnUser()) {
+            question.result.markThrottled();
+        }
+        Future<?> timer = thread.schedule(
                 () -> {
-                    waiting.remove(question);
-                    question.unsent("timeout in the queue: concurrency_limit was reached for all of http_timeout");
+                    if (slot.abandon()) {
+                        question.unsent("timeout in the queue: concurrency_limit was reached for all of http_timeout");
+                    }
                 },
                 question.leftNanos(),
                 TimeUnit.NANOSECONDS);
-        sendWaiting();
-    }
-
-    private void sendWaiting() {
-        while (!waiting.isEmpty() && underWay < config.concurrency__limit()) {
-            Question question = waiting.iterator().next();
-            waiting.remove(question);
-            question.timer.cancel(false);
-            if (breaker.admits(System.nanoTime())) {
-                send(question);
-            } else {
-                question.unsent("the circuit breaker is open because the service did not respond");
+        question.response.whenComplete((response, failure) -> timer.cancel(false));
+        question.result.onAbandoned(() -> {
+            if (slot.abandon()) {
+                question.response.cancel(false);
             }
-        }
+        });
     }
 
-    private void send(Question question) {
-        underWay++;
+    private void send(Question question, FairSlots.Request slot) {
+        if (!breaker.admits(question.source, System.nanoTime())) {
+            slot.release();
+            question.unsent("the circuit breaker is open because the service did not respond");
+            return;
+        }
         tally.requests().increment();
         Duration left = Duration.ofNanos(question.leftNanos());
         CompletableFuture.completedFuture(question)
                 .thenCompose(asked -> HttpCalls.send(http, asked.request.get(), left, Answer.MAX_BYTES + 1, thread))
                 .whenCompleteAsync(
                         (response, failure) -> {
-                            underWay--;
+                            if (failure == null && response.statusCode() < 400) {
+                                slot.succeeded();
+                            } else {
+                                slot.failed();
+                            }
+                            slot.release();
                             if (failure == null) {
                                 answered(question, response);
                             } else {
-                                breaker.failed(System.nanoTime());
-                                outage = describe(failure.getCause());
-                                retry(question, outage);
+                                failed(question, failure.getCause(), left);
                             }
-                            sendWaiting();
                         },
                         thread);
+    }
+
+    private void failed(Question question, Throwable failure, Duration allowed) {
+        if (failure instanceof HttpTimeoutException
+                && question.wasQueued
+                && allowed.compareTo(timeout.dividedBy(2)) < 0) {
+            // it has spent most of its time in the queue, which says nothing about the service
+            question.fail(describe(failure));
+            return;
+        }
+        if (failure instanceof ConnectException
+                || failure instanceof UnknownHostException
+                || failure instanceof SSLHandshakeException) {
+            breaker.failedToConnect(question.source, System.nanoTime());
+        } else {
+            breaker.failed(question.source, System.nanoTime());
+        }
+        outage = describe(failure);
+        retry(question, outage);
     }
 
     /** Other messages may quote the request or what came for it. */
@@ -200,7 +239,7 @@ final class Service {
     private void answered(Question question, HttpResponse<byte[]> response) {
         int status = response.statusCode();
         if (AWAY.contains(status)) {
-            breaker.failed(System.nanoTime());
+            breaker.failed(question.source, System.nanoTime());
             outage = "HTTP status " + status;
         } else {
             breaker.answered();
@@ -215,7 +254,9 @@ final class Service {
 
     private void retry(Question question, String why) {
         long pause = (long) (firstPause.toNanos() * Math.pow(config.http__retry_backoff(), question.retries));
-        if (question.retries++ < config.http__retry_times() && pause < question.leftNanos()) {
+        if (question.result.isAbandoned()) {
+            question.response.cancel(false);
+        } else if (question.retries++ < config.http__retry_times() && pause < question.leftNanos()) {
             tally.retries().increment();
             thread.schedule(() -> enqueue(question), pause, TimeUnit.NANOSECONDS);
         } else {

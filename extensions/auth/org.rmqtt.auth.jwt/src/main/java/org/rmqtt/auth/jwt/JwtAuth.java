@@ -132,13 +132,13 @@ public final class JwtAuth implements Authenticator, PluginFigures {
         }
         CompletionStage<?> keys =
                 now.ring.lacks(token.keyId()) ? now.ring.renew() : CompletableFuture.completedFuture(null);
-        return checks.run(text.length(), keys, () -> check(token, client, now));
+        return checks.run(client.source(), text.length(), keys, () -> check(token, client, now));
     }
 
     private AuthDecision check(Token token, ClientInfo client, Setup now) {
         List<JsonWebKey> keys = now.ring.keys();
         if (keys.isEmpty()) {
-            return AuthDecision.UNAVAILABLE;
+            return AuthDecision.OUTAGE;
         }
         try {
             JsonWebKey signer = token.signer(keys);

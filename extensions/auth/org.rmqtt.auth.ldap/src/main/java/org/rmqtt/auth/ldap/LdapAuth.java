@@ -91,7 +91,7 @@ public final class LdapAuth implements Authenticator, PluginFigures, AlarmSource
         if (client.username() == null || client.username().isEmpty() || password == null || password.length == 0) {
             return CompletableFuture.completedFuture(AuthDecision.stranger(client));
         }
-        return checks.run(password.length + client.username().length(), () -> login(client, password));
+        return checks.run(client.source(), password.length, () -> login(client, password));
     }
 
     private AuthDecision login(ClientInfo client, byte[] password) {

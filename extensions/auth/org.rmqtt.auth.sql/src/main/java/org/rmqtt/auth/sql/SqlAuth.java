@@ -103,13 +103,15 @@ public final class SqlAuth implements Authenticator, PluginFigures, AlarmSource 
         Account known = cachedAccount(client, now);
         if (known != null && now.database().isUnreachable()) {
             // waiting for the timeout would occupy a thread for each client
-            return hashes.run(password.length, () -> guarded(client, () -> allowUnverified(client, known, now)));
+            return hashes.run(
+                    client.source(), password.length, () -> guarded(client, () -> allowUnverified(client, known, now)));
         }
         AtomicReference<Account> found = new AtomicReference<>();
-        return checks.run(password.length, () -> guarded(client, () -> find(client, found)))
-                .thenCompose(decision -> found.get() == null
+        return checks.run(client.source(), password.length, () -> guarded(client, () -> find(client, found)))
+                .andThen(decision -> found.get() == null
                         ? CompletableFuture.completedFuture(decision)
                         : hashes.run(
+                                client.source(),
                                 password.length + (int) Math.min(found.get().bytes(), 1 << 20),
                                 () -> guarded(client, () -> check(client, password, found.get(), now))));
     }

@@ -23,12 +23,11 @@ public final class ConnectionLimitWatch {
         samples.keySet().retainAll(listeners.stream().map(ListenerInfo::name).toList());
         return listeners.stream()
                 .filter(listener -> isFull(listener.name(), listener.accepted(), listener.refused(), nowNanos))
-                .map(
-                        listener -> new Finding(
-                                "listeners",
-                                listener.name(),
-                                "listener " + listener.name()
-                                        + " has refused all new connections for 10 s: max_connections or max_handshaking_limit is reached"))
+                .map(listener -> new Finding(
+                        "listeners",
+                        listener.name(),
+                        "listener " + listener.name()
+                                + " has refused all new connections for 10 s: max_connections is reached"))
                 .toList();
     }
 
