@@ -13,7 +13,10 @@ final class ManyRoutes implements FilterRoutes {
 
     private final String filter;
     private volatile LocalSubscribers local;
-    private volatile SharedGroup[] groups = NO_GROUPS;
+
+    /** Null until the first shared subscription. */
+    private volatile SharedGroups groups;
+
     private volatile long[] remoteNodes = NO_NODES;
 
     /** The kinds of subscribers that those nodes have, and how many of each. */
@@ -33,7 +36,8 @@ final class ManyRoutes implements FilterRoutes {
 
     @Override
     public SharedGroup[] groups() {
-        return groups;
+        SharedGroups current = groups;
+        return current == null ? NO_GROUPS : current.all();
     }
 
     @Override
@@ -112,30 +116,27 @@ final class ManyRoutes implements FilterRoutes {
     }
 
     SharedGroup group(String name) {
-        for (SharedGroup group : groups) {
-            if (group.name().equals(name)) {
-                return group;
-            }
-        }
-        return null;
+        SharedGroups current = groups;
+        return current == null ? null : current.get(name);
     }
 
     SharedGroup groupOrNew(String name) {
         SharedGroup group = group(name);
         if (group == null) {
             group = new SharedGroup(name);
-            SharedGroup[] grown = Arrays.copyOf(groups, groups.length + 1);
-            grown[groups.length] = group;
-            groups = grown;
+            if (groups == null) {
+                groups = new SharedGroups();
+            }
+            groups.add(group);
         }
         return group;
     }
 
     void dropGroup(SharedGroup group) {
-        groups = Arrays.stream(groups).filter(other -> other != group).toArray(SharedGroup[]::new);
+        groups.remove(group);
     }
 
     boolean isEmpty() {
-        return local == null && groups.length == 0 && remoteNodes.length == 0;
+        return local == null && (groups == null || groups.isEmpty()) && remoteNodes.length == 0;
     }
 }
