@@ -7,6 +7,7 @@ import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
@@ -119,6 +120,11 @@ public final class LoopDelivery {
         long taken = work;
         work = 0;
         return taken;
+    }
+
+    /** Tells whether the last message, if it was a large fan-out, is still being delivered. */
+    public BooleanSupplier pendingFanOut() {
+        return largeFanOut == null ? () -> false : largeFanOut::isPending;
     }
 
     /** The steps that routing a message would take now. */

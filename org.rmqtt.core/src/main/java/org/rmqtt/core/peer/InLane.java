@@ -7,6 +7,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import org.rmqtt.core.budget.Steps;
+import org.rmqtt.core.budget.WorkAccount;
 import org.rmqtt.wire.FrameProto;
 
 /**
@@ -24,6 +27,7 @@ final class InLane {
     private final int lane;
     private final LaneSet loop;
     private final PeerHub hub;
+    private final WorkAccount account;
     private final Deque<Frame> waiting = new ArrayDeque<>();
     private final Deque<Acceptance> accepting = new ArrayDeque<>();
     private final Set<Acceptance> parked = new LinkedHashSet<>();
@@ -40,13 +44,14 @@ final class InLane {
 
     private long acknowledged;
     private long marked;
+    private boolean isYielding;
     private boolean ackScheduled;
     private boolean parkingScheduled;
 
     /** The new items of a frame, until all loops and nodes that have to take them have done so. */
     final class Acceptance {
         private final long first;
-        private final long upTo;
+        private long upTo;
         private int handovers = 1;
         private int open;
 
@@ -90,6 +95,7 @@ final class InLane {
         this.lane = lane;
         this.loop = loop;
         this.hub = hub;
+        this.account = new WorkAccount(loop.delivery().budget());
     }
 
     long node() {
@@ -148,7 +154,7 @@ final class InLane {
 
     /** Takes in what this node is ready for. */
     void proceed() {
-        while (!waiting.isEmpty() && !hub.isSuspended(lane)) {
+        while (!waiting.isEmpty() && !isYielding && !hub.isSuspended(lane)) {
             Frame frame = waiting.peek();
             if (hub.applied() < frame.needed) {
                 hub.whenApplied(frame.needed, loop.loop(), this::proceed);
@@ -171,10 +177,20 @@ final class InLane {
         Acceptance acceptance = new Acceptance(last + 1, upTo);
         long loops = 0;
         loop.intake().open();
-        for (int item = 0; item < frame.count; item++) {
-            loops |= loop.intake().take(node, lane, frame, item, frame.first + item > last, acceptance);
+        int item = 0;
+        while (item < frame.count && !isYielding) {
+            boolean isNew = frame.first + item > last;
+            loops |= loop.intake().take(node, lane, frame, item++, isNew, acceptance);
+            if (isNew && lane < PeerHub.CONTENT_LANES) {
+                chargeDelivery();
+            }
         }
-        last = upTo;
+        if (item < frame.count) {
+            // the next pass skips the items of this one as repeats
+            waiting.addFirst(frame);
+        }
+        last = frame.first + item - 1;
+        acceptance.upTo = last;
         accepting.add(acceptance);
         for (long rest = loops; rest != 0; rest &= rest - 1) {
             acceptance.handovers++;
@@ -183,6 +199,26 @@ final class InLane {
         }
         acceptance.handedOver();
         scheduleParking();
+    }
+
+    /** A lane yields like a local publisher: when it has used its share of the round, and during a large fan-out. */
+    private void chargeDelivery() {
+        long steps = loop.delivery().takeWork();
+        account.charge(Steps.PACKET + steps);
+        if (account.isOutOfSteps()) {
+            isYielding = true;
+            BooleanSupplier isFanningOut = loop.delivery().pendingFanOut();
+            account.suspend(List.of(node), () -> resumeAfter(isFanningOut));
+        }
+    }
+
+    private void resumeAfter(BooleanSupplier isFanningOut) {
+        if (isFanningOut.getAsBoolean()) {
+            loop.loop().schedule(() -> resumeAfter(isFanningOut), 1, TimeUnit.MILLISECONDS);
+        } else {
+            isYielding = false;
+            proceed();
+        }
     }
 
     private void advance(Acceptance acceptance) {

@@ -182,6 +182,31 @@ class LanesTest {
     }
 
     @Test
+    void aFrameWithMuchWorkIsDeliveredInSeveralTurns() {
+        IntStream.range(0, 500).forEach(i -> subscribe(2, "device" + i, "t"));
+        String[] texts = IntStream.range(0, 100).mapToObj(Integer::toString).toArray(String[]::new);
+        nodes.get(1L).cut = true;
+        route(texts);
+        nodes.get(1L).cut = false;
+        List<Integer> perTurn = new ArrayList<>();
+        countPerTurn(nodes.get(2L), 0, texts.length, perTurn);
+        reopen();
+        assertThat(perTurn).isNotEmpty().allMatch(messages -> messages < 40);
+        assertThat(nodes.get(2L).of("device0")).containsExactly(texts);
+        assertThat(nothingWaits()).isTrue();
+    }
+
+    private static void countPerTurn(MiniNode node, int before, int total, List<Integer> counts) {
+        node.lanes().loop().afterInput(() -> {
+            int now = node.of("device0").size();
+            counts.add(now - before);
+            if (now < total) {
+                countPerTurn(node, now, total, counts);
+            }
+        });
+    }
+
+    @Test
     void aFullLaneHoldsPublishersAndDropsWhatMayBeLost() {
         MiniNode one = nodes.get(1L);
         subscribe(2, "two", "t");
