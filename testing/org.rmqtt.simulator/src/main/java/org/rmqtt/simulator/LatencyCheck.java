@@ -27,6 +27,8 @@ final class LatencyCheck {
         }
         clients.add(subscriber);
         cluster.await("the latency check is connected", () -> clients.stream().allMatch(SimClient::isQuiet));
+        // a single spike may be as long as the bound
+        cluster.network().setSpikes(false);
         for (SimClient publisher : clients.subList(0, PUBLISHERS)) {
             publisher.publish(TOPIC, publisher.id(), QoS.AT_LEAST_ONCE);
             cluster.scheduler().runFor(1);
@@ -34,6 +36,7 @@ final class LatencyCheck {
         if (!cluster.scheduler().runUntil(() -> clients.stream().allMatch(SimClient::isQuiet), BOUND_MILLIS)) {
             throw new AssertionError("slow: a PUBACK of an idle cluster took more than " + BOUND_MILLIS + " ms");
         }
+        cluster.network().setSpikes(true);
         clients.forEach(SimClient::disconnect);
     }
 

@@ -30,6 +30,7 @@ public final class SimNetwork {
     private final Dice dice;
     private final Coverage coverage;
     private final int latencyMicros;
+    private boolean hasSpikes = true;
 
     /** How many faults cut the path from one node to another. */
     private final int[][] cuts = new int[MAX_NODES][MAX_NODES];
@@ -59,7 +60,12 @@ public final class SimNetwork {
 
     /** How long a packet takes, in nanoseconds. */
     long latency() {
-        return 1000L * dice.between(latencyMicros / 4, dice.oneIn(40) ? 20 * latencyMicros : latencyMicros);
+        return 1000L * dice.between(latencyMicros / 4, dice.oneIn(40) && hasSpikes ? 20 * latencyMicros : latencyMicros);
+    }
+
+    /** Sets whether one packet in 40 takes up to 20 times as long, which is the default. */
+    public void setSpikes(boolean enabled) {
+        hasSpikes = enabled;
     }
 
     /** Silently drops packets from one node to another, until as many calls of {@link #heal}. */
