@@ -4,6 +4,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoop;
 import io.netty.channel.ServerChannel;
+import io.netty.channel.ServerChannelRecvByteBufAllocator;
 import io.netty.channel.unix.UnixChannelOption;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -33,6 +34,9 @@ final class Listener implements ListenerInfo {
     private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
     private static final long GOODBYE_MILLIS = 1000;
     private static final long FORCE_MILLIS = 500;
+
+    /** The kernel's accept queue is FIFO, so connections must leave it faster than handshakes complete. */
+    private static final int ACCEPTS_PER_TURN = 64;
 
     /** All clients of a UDP socket share its buffers; the system may give less. */
     private static final int UDP_BUFFER_BYTES = 4 << 20;
@@ -258,6 +262,11 @@ final class Listener implements ListenerInfo {
         ListenerSettings.Socket socket = wanted.socket();
         ServerChannel channel =
                 ServerChannels.create(loops.mechanism(), loops.all().size());
+        // by default, Netty's epoll channel takes each accept for a short read, and stops until the next turn
+        channel.config()
+                .setRecvByteBufAllocator(new ServerChannelRecvByteBufAllocator()
+                        .respectMaybeMoreData(false)
+                        .maxMessagesPerRead(ACCEPTS_PER_TURN));
         channel.config().setOption(ChannelOption.SO_BACKLOG, socket.backlog());
         channel.config().setOption(ChannelOption.SO_REUSEADDR, socket.reuseAddress());
         if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {

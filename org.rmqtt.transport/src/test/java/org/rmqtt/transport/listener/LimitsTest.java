@@ -2,10 +2,15 @@ package org.rmqtt.transport.listener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.EventLoop;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.rmqtt.api.mqtt.MqttVersion;
 import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.FairSlots;
@@ -14,6 +19,7 @@ import org.rmqtt.api.throttle.ThrottleReporter;
 import org.rmqtt.transport.codec.Bytes;
 import org.rmqtt.transport.fixture.Served;
 import org.rmqtt.transport.fixture.TestClient;
+import org.rmqtt.transport.fixture.TestLoops;
 
 class LimitsTest {
     @Test
@@ -50,6 +56,27 @@ class LimitsTest {
             assertThat(List.of(acquire(slots), acquire(slots))).containsExactly(true, false);
             second.connect(MqttVersion.V5);
             silent.connect(MqttVersion.V5);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("org.rmqtt.transport.fixture.TestLoops#mechanisms")
+    void acceptsABurstInOneLoopTurn(String mechanism) throws Exception {
+        try (Listening server = new Listening(new TestLoops(mechanism, 1))) {
+            EventLoop loop = server.loops.all().get(0).unwrap(EventLoop.class);
+            List<TestClient> clients = new ArrayList<>();
+            Future<Long> acceptedInNextTurn = loop.submit(() -> {
+                        for (int i = 0; i < 40; i++) {
+                            clients.add(new TestClient(server.listener.boundAddress()));
+                        }
+                        return loop.schedule(() -> server.listener.accepted(), 0, TimeUnit.SECONDS);
+                    })
+                    .get();
+            // the kernel may not have queued the last ones yet
+            assertThat(acceptedInNextTurn.get()).isGreaterThan(16);
+            for (TestClient client : clients) {
+                client.close();
+            }
         }
     }
 
