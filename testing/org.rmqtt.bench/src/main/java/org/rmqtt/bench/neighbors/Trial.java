@@ -55,7 +55,7 @@ final class Trial {
             System.gc();
             probes.start();
             fleet.execute(trouble);
-            probeReadiness(seconds, () -> true);
+            probeReadiness(Math.max(seconds, troublemaker.minimumSeconds()), () -> true);
             probeReadiness(OVERTIME_SECONDS, () -> scenario.work() < troublemaker.minimumWork());
             work = scenario.work();
             return scenario;

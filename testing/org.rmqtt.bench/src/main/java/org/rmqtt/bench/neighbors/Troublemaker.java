@@ -9,11 +9,19 @@ import java.util.Set;
  * A faulty or greedy device, or a fleet of them.
  *
  * @param address where it connects from
+ * @param minimumSeconds how long it needs to have its effect
  * @param minimumWork what it must get done; with less, it was starved or has put no load on the broker
  * @param unit of its work
  * @param logins the ways in which well-behaved clients connect meanwhile
  */
-record Troublemaker(String name, String address, long minimumWork, String unit, Set<Operation> logins, Script script) {
+record Troublemaker(
+        String name,
+        String address,
+        int minimumSeconds,
+        long minimumWork,
+        String unit,
+        Set<Operation> logins,
+        Script script) {
     /** The baseline. */
     static final Troublemaker QUIET = fleet(
             "quiet",
@@ -25,7 +33,7 @@ record Troublemaker(String name, String address, long minimumWork, String unit, 
             Operation.HTTP_LOGIN);
 
     static final Troublemaker WARM_UP =
-            new Troublemaker("warm-up", QUIET.address, 0, "", QUIET.logins, ConnectTrouble::warmUp);
+            new Troublemaker("warm-up", QUIET.address, 0, 0, "", QUIET.logins, ConnectTrouble::warmUp);
 
     @FunctionalInterface
     interface Script {
@@ -42,7 +50,8 @@ record Troublemaker(String name, String address, long minimumWork, String unit, 
                 fleet("tls-handshakes", 1, "handshakes", ConnectTrouble::tlsHandshakes, Operation.TLS_CONNECT),
                 fleet("outdated-passwords", 1, "refusals", ConnectTrouble::outdatedPasswords, Operation.PASSWORD_LOGIN),
                 // A successful CONNECT would hide a node that reports itself unready after ten seconds of refusals.
-                new Troublemaker("auth-errors", Deployment.HOST, 12, "refusals", Set.of(), ConnectTrouble::authErrors),
+                new Troublemaker(
+                        "auth-errors", Deployment.HOST, 18, 1, "refusals", Set.of(), ConnectTrouble::authErrors),
                 fleet("auth-timeouts", 1, "requests", ConnectTrouble::authTimeouts, Operation.HTTP_LOGIN),
                 fleet("mass-disconnect", ConnectTrouble.WILLS, "wills", ConnectTrouble::massDisconnect),
                 device("tiny-packets", "PINGRESPs", PublishTrouble::tinyPackets),
@@ -77,12 +86,12 @@ record Troublemaker(String name, String address, long minimumWork, String unit, 
 
     /** One device, which shares its address with the well-behaved clients, as behind NAT. */
     private static Troublemaker device(String name, String unit, Script script) {
-        return new Troublemaker(name, Deployment.HOST, 1, unit, Set.of(Operation.CONNECT), script);
+        return new Troublemaker(name, Deployment.HOST, 0, 1, unit, Set.of(Operation.CONNECT), script);
     }
 
     /** Many devices behind another address. */
     private static Troublemaker fleet(String name, long minimumWork, String unit, Script script, Operation... logins) {
-        return new Troublemaker(name, "127.0.0.2", minimumWork, unit, EnumSet.of(Operation.CONNECT, logins), script);
+        return new Troublemaker(name, "127.0.0.2", 0, minimumWork, unit, EnumSet.of(Operation.CONNECT, logins), script);
     }
 
     boolean runsOn(Topology topology) {
