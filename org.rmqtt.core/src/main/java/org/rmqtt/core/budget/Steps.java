@@ -8,6 +8,9 @@ public final class Steps {
     /** Decoding and handling a small packet, or handing a message to another loop. */
     public static final int PACKET = 8;
 
+    /** A command, or a change of the journal. */
+    public static final int STATE_CHANGE = 256;
+
     private static final int ACKNOWLEDGED_DELIVERY = 16;
     private static final int INDEX_NODE = 4;
     private static final int FILTER = 64;

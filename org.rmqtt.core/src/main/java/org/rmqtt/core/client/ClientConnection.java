@@ -446,6 +446,15 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     @Override
     public void onClosed(Throwable cause) {
         assert connection.loop().isInside();
+        if (state == State.CONNECTED) {
+            // a whole fleet may lose its connections at once
+            context.delivery().paced().execute(client, () -> closed(cause));
+        } else {
+            closed(cause);
+        }
+    }
+
+    private void closed(Throwable cause) {
         if (authorization != null) {
             authorization.close();
         }

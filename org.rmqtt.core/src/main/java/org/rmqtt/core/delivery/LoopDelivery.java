@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
@@ -56,7 +55,7 @@ public final class LoopDelivery {
     private final SharedFrames frames = new SharedFrames();
     private final List<LocalClient> gathered = new ArrayList<>();
     private final WorkBudget workBudget;
-    private final PacedRouting paced;
+    private final PacedTasks paced;
     private long turn;
 
     /** See {@link #takeWork}. */
@@ -91,7 +90,7 @@ public final class LoopDelivery {
         this.shared = new SharedDelivery(this, picker);
         this.outboxes = new Outbox[loops];
         this.workBudget = new WorkBudget(journal.env(), loop, () -> anyOutbox(Outbox::isBehind));
-        this.paced = new PacedRouting(this);
+        this.paced = new PacedTasks(this);
     }
 
     void connect(LoopDelivery other) {
@@ -110,8 +109,8 @@ public final class LoopDelivery {
         return workBudget;
     }
 
-    /** Runs tasks that each route one message without a connection, in order and within the budget. */
-    public Executor paced() {
+    /** Runs work without a connection within the budget. */
+    public PacedTasks paced() {
         return paced;
     }
 

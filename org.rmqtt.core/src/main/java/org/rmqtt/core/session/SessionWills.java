@@ -1,7 +1,6 @@
 package org.rmqtt.core.session;
 
 import java.util.Objects;
-import java.util.concurrent.Executor;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
@@ -9,6 +8,7 @@ import org.rmqtt.api.packet.Will;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.core.delivery.DelayedMessages;
+import org.rmqtt.core.delivery.PacedTasks;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
 import org.rmqtt.core.topic.DelayedTopic;
@@ -54,15 +54,17 @@ public final class SessionWills implements WillPublisher {
             loop().execute(accepted);
             return;
         }
-        Executor paced = session.context().delivery().paced();
+        PacedTasks paced = session.context().delivery().paced();
         BrokerMessages.intercept(
                 session.context(),
                 Tenant.localView(client == null ? BrokerMessages.unconnected(will.clientId(), false) : client),
                 local,
-                message -> paced.execute(() -> route(
-                        tenant == null ? message : Objects.requireNonNullElse(tenant.mount(message), stored),
-                        delayed,
-                        accepted)),
+                message -> paced.execute(
+                        session.client(),
+                        () -> route(
+                                tenant == null ? message : Objects.requireNonNullElse(tenant.mount(message), stored),
+                                delayed,
+                                accepted)),
                 reason -> loop().execute(accepted));
     }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.core.broker.SteppedNode.ROUND;
 
 import java.util.List;
+import java.util.function.IntSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -131,6 +132,20 @@ class WorkPerTurnTest {
         assertThat(delivered(audience)).isLessThan(100);
         node.settle();
         assertThat(delivered(audience)).isEqualTo(301);
+    }
+
+    @Test
+    void theLostConnectionsOfAFleetEndInRounds() {
+        audience(300, 0).forEach(client -> client.close(null));
+        List<String> ids = numbered("device%d", 300);
+        IntSupplier ended = () -> node.broker
+                .cluster()
+                .read(state -> (int)
+                        ids.stream().filter(id -> state.client(id) == null).count())
+                .toCompletableFuture()
+                .join();
+
+        assertThat(node.peakPerTurn(ended, 300)).isLessThan(TURN / Steps.STATE_CHANGE);
     }
 
     @Test
