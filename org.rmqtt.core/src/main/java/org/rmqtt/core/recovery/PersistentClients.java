@@ -342,7 +342,7 @@ public final class PersistentClients implements PersistentPart, StateObserver {
 
     /** The record of a subscription, or null; one of a session that is about to end is not looked for. */
     private Long record(ClientRecord client, Subscription subscription) {
-        if (client.expirySeconds() == 0 || journal == null) {
+        if (client.isEnding() || client.expirySeconds() == 0 || journal == null) {
             return null;
         }
         Kept kept = clients.get(client.clientId());
@@ -363,7 +363,11 @@ public final class PersistentClients implements PersistentPart, StateObserver {
     private void drop(Kept kept) {
         drop(kept.record);
         if (kept.subscriptions != null) {
-            kept.subscriptions.values().forEach(this::drop);
+            // in order, because the journal stores drops as ranges
+            kept.subscriptions.values().stream()
+                    .mapToLong(Long::longValue)
+                    .sorted()
+                    .forEach(this::drop);
         }
     }
 

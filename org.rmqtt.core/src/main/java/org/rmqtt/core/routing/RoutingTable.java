@@ -1,8 +1,10 @@
 package org.rmqtt.core.routing;
 
+import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -60,6 +62,10 @@ public final class RoutingTable implements StateObserver {
     private long entryBytes;
 
     private volatile long weight;
+    /** The routes of ended sessions that are still in the tree. They count towards the weight, which bounds them. */
+    private final Queue<Subscription> staleRoutes = new ArrayDeque<>();
+
+    private long maxRemovalCost = Long.MAX_VALUE;
     private long applying;
     private boolean moving;
 
@@ -104,6 +110,7 @@ public final class RoutingTable implements StateObserver {
      */
     boolean reindex(TopicIndexes wanted, BrokerState held) {
         if (wanted != indexes && held == shown) {
+            sweep(Long.MAX_VALUE);
             FilterIndex<FilterRoutes> next = wanted.newFilterIndex();
             for (ClientRecord client : held.clients()) {
                 for (Subscription subscription : client.subscriptions()) {
@@ -441,10 +448,42 @@ public final class RoutingTable implements StateObserver {
     @Override
     public void unsubscribed(ClientRecord client, Subscription subscription) {
         full.unsubscribed(client, subscription);
+        count(client, subscription, -1);
+        if (client.isEnding() && !subscription.isShared() && client.subscriptionCost() > maxRemovalCost) {
+            staleRoutes.add(subscription);
+        } else {
+            removeRoute(client.clientId(), subscription);
+        }
+    }
+
+    /**
+     * A session that costs more than this leaves its routes to {@link #sweep} when it ends. Only for a standalone node, where they lead
+     * to the ended session, which accepts nothing.
+     */
+    public void deferRemovalsAbove(long cost) {
+        maxRemovalCost = cost;
+    }
+
+    /** Whether {@link #sweep} has work; while nothing else is applied. */
+    public boolean hasStaleRoutes() {
+        return !staleRoutes.isEmpty();
+    }
+
+    /** Removes routes of ended sessions, up to a {@link CommandCost}; while nothing is applied. */
+    public void sweep(long budget) {
+        for (long spent = 0; spent < budget && hasStaleRoutes(); ) {
+            Subscription next = staleRoutes.remove();
+            removeRoute(((LocalSubscription) next.route()).client().clientId(), next);
+            spent += CommandCost.ofFilters(1, next.text().length());
+        }
+        publishWeight();
+    }
+
+    private void removeRoute(String clientId, Subscription subscription) {
         String filter = subscription.matched();
         FilterRoutes routes = tree.get(filter);
         if (routes instanceof ManyRoutes many) {
-            disconnect(many, client, subscription);
+            disconnect(many, clientId, subscription);
         }
         if (!(routes instanceof ManyRoutes many) || many.isEmpty()) {
             tree.remove(filter);
@@ -455,7 +494,6 @@ public final class RoutingTable implements StateObserver {
         if (subscription.route() instanceof LocalSubscription local) {
             local.leave();
         }
-        count(client, subscription, -1);
         subscription.setRoute(null);
         entryBytes -= StateWeight.subscription(subscription.text());
     }
@@ -523,11 +561,11 @@ public final class RoutingTable implements StateObserver {
         return local;
     }
 
-    private static void disconnect(ManyRoutes routes, ClientRecord client, Subscription subscription) {
+    private static void disconnect(ManyRoutes routes, String clientId, Subscription subscription) {
         TopicFilter filter = subscription.filter();
         if (filter.isShared()) {
             SharedGroup group = routes.group(filter.group());
-            group.remove(client.clientId());
+            group.remove(clientId);
             if (group.isEmpty()) {
                 routes.dropGroup(group);
             }

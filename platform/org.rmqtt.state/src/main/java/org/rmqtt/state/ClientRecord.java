@@ -36,6 +36,7 @@ public final class ClientRecord {
     int cut;
 
     private int weight;
+    private boolean isEnding;
 
     ClientRecord(String clientId) {
         this.clientId = clientId;
@@ -173,6 +174,15 @@ public final class ClientRecord {
 
     Subscription remove(String text) {
         return subscriptions == null ? null : subscriptions.remove(text);
+    }
+
+    void beginEnding() {
+        isEnding = true;
+    }
+
+    /** Whether the session is being removed with all its subscriptions; for observers. */
+    public boolean isEnding() {
+        return isEnding;
     }
 
     void removeAll() {

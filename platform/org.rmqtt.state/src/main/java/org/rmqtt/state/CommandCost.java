@@ -12,7 +12,8 @@ public final class CommandCost {
 
     private CommandCost() {}
 
-    static long ofFilters(int count, long textLength) {
+    /** The cost of adding or removing filters with a total length. */
+    public static long ofFilters(int count, long textLength) {
         return count + textLength / BYTES_PER_UNIT;
     }
 

@@ -82,6 +82,7 @@ final class SubscriptionBook {
     }
 
     void forgetAll(ClientRecord client) {
+        client.beginEnding();
         for (Subscription subscription : client.subscriptions()) {
             forget(client, subscription);
         }

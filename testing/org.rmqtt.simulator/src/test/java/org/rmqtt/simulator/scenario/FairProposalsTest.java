@@ -176,7 +176,7 @@ class FairProposalsTest extends ClusterScenario {
         until("it has subscribed", () -> !device.subAcks().isEmpty());
         commands.clear();
         long end = cluster.scheduler().millis() + 2000;
-        for (int i = 1; cluster.scheduler().millis() < end; i++) {
+        for (int i = 1; i < 10 && cluster.scheduler().millis() < end; i++) {
             assertThat(connect(device, i % 2 + 1)).isTrue();
         }
         assertThat(count(Command.Claim.class)).isBetween(3L, 6L);

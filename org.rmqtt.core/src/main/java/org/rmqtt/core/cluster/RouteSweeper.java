@@ -1,0 +1,42 @@
+package org.rmqtt.core.cluster;
+
+import java.util.concurrent.Executor;
+import org.rmqtt.core.routing.Routing;
+import org.rmqtt.core.routing.RoutingTable;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.StateObserver;
+
+/** Removes the routes of large sessions that have ended, in slices between the commands of a standalone log. Runs as its applier. */
+final class RouteSweeper implements StateObserver {
+    static final int SLICE_COST = 4096;
+
+    private final Routing routing;
+    private final Executor applier;
+    private final int sliceCost;
+
+    private boolean isScheduled;
+
+    /** {@code applier} runs a task later, while nothing is applied. */
+    RouteSweeper(Routing routing, Executor applier, int sliceCost) {
+        this.routing = routing;
+        this.applier = applier;
+        this.sliceCost = sliceCost;
+    }
+
+    @Override
+    public void removed(ClientRecord client, Removal why) {
+        if (!isScheduled) {
+            schedule(routing.current());
+        }
+    }
+
+    private void schedule(RoutingTable table) {
+        isScheduled = table.hasStaleRoutes();
+        if (isScheduled) {
+            applier.execute(() -> {
+                table.sweep(sliceCost);
+                schedule(table);
+            });
+        }
+    }
+}
