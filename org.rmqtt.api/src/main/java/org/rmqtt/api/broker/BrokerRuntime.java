@@ -31,8 +31,9 @@ public interface BrokerRuntime {
      * Publishes a message as if a client had, without asking authorisers. Interceptors see it only if its origin is an operator or its
      * topic is below {@code $SYS}. An operator's message may have a {@code $delayed} topic.
      *
-     * @return completes with whether anybody subscribes to it, once it is on its way to all of them in order; fails with an
-     *     {@link IllegalStateException} if an interceptor rejects it or it cannot be delayed
+     * @return completes with whether anybody subscribes to it, once it is on its way to all of them in order. An operator's
+     *     message with QoS 1 or 2 or with RETAIN completes when it is durable. Fails with an {@link IllegalStateException} if an
+     *     interceptor rejects it, or if it cannot be delayed or persisted
      */
     CompletionStage<Boolean> publish(Message message);
 
@@ -128,6 +129,11 @@ public interface BrokerRuntime {
 
     /** Removes a retained message, on all nodes of the cluster, without telling subscribers; whether there was one. */
     boolean removeRetained(String topic);
+
+    /** As {@link #removeRetained}, but completes when the deletion is durable. It fails as an operator's {@link #publish} does. */
+    default CompletionStage<Boolean> deleteRetained(String topic) {
+        return CompletableFuture.completedFuture(removeRetained(topic));
+    }
 
     /**
      * Subscriptions of all nodes for which a test holds, as this node knows them, by filter and client. They are looked at

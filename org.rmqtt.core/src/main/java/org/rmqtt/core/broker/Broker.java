@@ -86,6 +86,7 @@ public final class Broker implements AutoCloseable {
     private final MemoryBudget memory;
     private final RetainedMessages retained;
     private final ConnectLimits limits = new ConnectLimits();
+    private final OperatorWrites operatorWrites = new OperatorWrites(this, limits::isShuttingDown);
     private final NodeDelivery nodeDelivery;
     private final DelayedMessages delayed;
     private final Cluster cluster;
@@ -258,6 +259,10 @@ public final class Broker implements AutoCloseable {
         } else {
             ticket.whenDone(whenAccepted);
         }
+    }
+
+    OperatorWrites operatorWrites() {
+        return operatorWrites;
     }
 
     boolean isOnLoop() {

@@ -46,7 +46,7 @@ import org.rmqtt.core.cluster.Termination;
 import org.rmqtt.core.cluster.Views;
 import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.MessageTime;
-import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.peer.Streams;
 import org.rmqtt.core.retain.RetainedPage;
 import org.rmqtt.core.retain.RetainedScan;
@@ -115,11 +115,8 @@ final class NodeRuntime implements BrokerRuntime {
             done.completeExceptionally(new IllegalStateException("a queue for this topic is full"));
             return;
         }
-        NodeJournal storage = broker.nodeDelivery().journal();
-        if (message.origin().kind() == Origin.Kind.ADMIN
-                && message.qos() != QoS.AT_MOST_ONCE
-                && (storage.awaitsRecovery() || (storage.isOn() && storage.readable() == null))) {
-            done.completeExceptionally(new IllegalStateException("the session storage is not running"));
+        boolean isDurable = message.origin().kind() == Origin.Kind.ADMIN && Ticket.isNeededFor(message);
+        if (isDurable && !broker.operatorWrites().admit(message, done)) {
             return;
         }
         switch (delayed == null
@@ -130,7 +127,13 @@ final class NodeRuntime implements BrokerRuntime {
                         delayed.seconds(),
                         null,
                         () -> done.complete(false))) {
-            case PUBLISH_NOW -> done.complete(broker.route(message).hasSubscribers());
+            case PUBLISH_NOW -> {
+                if (isDurable) {
+                    broker.operatorWrites().publish(message, done);
+                } else {
+                    done.complete(broker.route(message).hasSubscribers());
+                }
+            }
             case WAITS -> {
                 // completed when it is durable
             }
@@ -254,6 +257,14 @@ final class NodeRuntime implements BrokerRuntime {
         boolean existed = !retainedPage(topic, 0, 1).isEmpty();
         broker.retained().accept(empty(topic));
         return existed;
+    }
+
+    @Override
+    public CompletionStage<Boolean> deleteRetained(String topic) {
+        boolean existed = !retainedPage(topic, 0, 1).isEmpty();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        broker.systemLoop().execute(() -> broker.operatorWrites().deleteRetained(empty(topic), existed, done));
+        return done;
     }
 
     @Override

@@ -49,7 +49,8 @@ public final class ConnectLimits {
         return maxSessions;
     }
 
-    boolean isShuttingDown() {
+    /** Whether {@link #shutDown} is in effect. */
+    public boolean isShuttingDown() {
         return shuttingDown;
     }
 

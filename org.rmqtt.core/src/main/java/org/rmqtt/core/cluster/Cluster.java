@@ -611,6 +611,12 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         return membership.isLeaving();
     }
 
+    /** Whether this node is a member or standalone, and not in transition; any thread. */
+    public boolean isSettled() {
+        Membership now = membership;
+        return now instanceof Membership.Member || now instanceof Membership.Standalone;
+    }
+
     /** Whether this node waits for its cluster, or is joining it; any thread. */
     public boolean isJoining() {
         Membership now = membership;

@@ -11,7 +11,6 @@ import java.util.function.Predicate;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.TopicIndexes;
@@ -264,13 +263,20 @@ public final class LoopDelivery {
         return ticket == null ? null : ticket.ticket();
     }
 
-    /** Whoever sends QoS 0 waits for nobody; but a client that comes back waits for its will, whatever its QoS. */
+    /** The ticket of the message that is being routed; null if nobody waits for it. */
     Ticket waited(Message message) {
-        if (ticket == null
-                && (message.qos() != QoS.AT_MOST_ONCE || message.origin().kind() == Origin.Kind.LASTWILL)) {
+        if (ticket == null && Ticket.isNeededFor(message)) {
             ticket = new Ticket();
         }
         return ticket;
+    }
+
+    /** Replicates the change of a retained message without routing it; returns null if no node is waited for. */
+    public Ticket replicateRetained(Message message) {
+        catchUp();
+        Ticket replicated = new Ticket();
+        forwarder.retain(message, indexNow(), replicated);
+        return replicated.ticket();
     }
 
     /**

@@ -1,5 +1,9 @@
 package org.rmqtt.core.delivery;
 
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.Origin;
+import org.rmqtt.api.mqtt.QoS;
+
 /**
  * Counts the nodes that have not accepted a message yet; its publisher is acknowledged when there are none. Confined to
  * the publisher's loop.
@@ -16,6 +20,16 @@ public final class Ticket implements Routed {
         Ticket ticket = new Ticket();
         ticket.isRelayed = true;
         return ticket;
+    }
+
+    /**
+     * Whether somebody waits for a message. With QoS 0, only a returning client waits for its will, and an operator for a retained
+     * message.
+     */
+    public static boolean isNeededFor(Message message) {
+        return message.qos() != QoS.AT_MOST_ONCE
+                || message.origin().kind() == Origin.Kind.LASTWILL
+                || (message.retain() && message.origin().kind() == Origin.Kind.ADMIN);
     }
 
     /** Whether a lane waits for it. That must not be without end: two nodes may pass something on to each other. */

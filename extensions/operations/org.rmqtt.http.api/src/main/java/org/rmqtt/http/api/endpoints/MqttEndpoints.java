@@ -148,10 +148,11 @@ public final class MqttEndpoints {
         if (topic == null || !Topics.isValidName(topic)) {
             throw ApiException.bad("query parameter topic is missing or is not a valid topic name");
         }
-        if (!runtime.removeRetained(topic)) {
-            throw ApiException.missing("no retained message found for topic " + topic);
-        }
-        return CompletableFuture.completedFuture(Reply.text("ok"));
+        return okOrConflict(runtime.deleteRetained(topic).thenAccept(existed -> {
+            if (!existed) {
+                throw ApiException.missing("no retained message found for topic " + topic);
+            }
+        }));
     }
 
     // ---- messages and subscriptions on behalf of somebody
@@ -214,7 +215,11 @@ public final class MqttEndpoints {
         CompletableFuture<?>[] ways = messages.stream()
                 .map(message -> runtime.publish(message).toCompletableFuture())
                 .toArray(CompletableFuture[]::new);
-        return CompletableFuture.allOf(ways).handle((nothing, failure) -> {
+        return okOrConflict(CompletableFuture.allOf(ways));
+    }
+
+    private static CompletionStage<Reply> okOrConflict(CompletionStage<Void> write) {
+        return write.handle((nothing, failure) -> {
             if (failure == null) {
                 return Reply.text("ok");
             }
