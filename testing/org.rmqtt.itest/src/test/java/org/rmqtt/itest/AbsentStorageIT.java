@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystem;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -22,7 +24,7 @@ import org.rmqtt.itest.fixture.Client;
 import org.rmqtt.itest.fixture.ClusterNodes;
 import org.rmqtt.itest.fixture.Console;
 
-/** The storage plug-in fails to open its journal, is stopped, is switched off, or finds damage. */
+/** The storage plug-in is not installed, fails to open its journal, is stopped, is switched off, or finds damage. */
 @Tag("long")
 class AbsentStorageIT {
     private static final String PLUGIN = "rmqtt-session-storage";
@@ -133,6 +135,27 @@ class AbsentStorageIT {
 
             expectQueued(nodes.port(1), "t=precious");
             assertThat(node.terminate()).isZero();
+        }
+    }
+
+    @Test
+    void aMissingBundleKeepsTheListenersClosedUntilThePluginIsDisabled() throws Exception {
+        Path jar = Files.copy(BrokerProcess.jar(), directory.resolve("custom.jar"));
+        try (FileSystem content = FileSystems.newFileSystem(jar)) {
+            Path index = content.getPath("bundles/index");
+            Files.writeString(index, Files.readString(index).replaceAll(".*session\\.storage.*\n", ""));
+        }
+        try (BrokerProcess broker = broker().jar(jar)
+                .key("plugins.boot_timeout", "'1s'")
+                .key("plugins.disabled_default_startups", "[]")
+                .launch()) {
+            broker.awaitLine(line -> line.contains("listeners stay closed") || line.contains("Banner RMQTT"));
+            assertThat(broker.output()).doesNotContain("Banner RMQTT").contains(PLUGIN + " is not installed");
+
+            broker.edit("[]", "['" + PLUGIN + "']");
+            broker.awaitLine(line -> line.contains("Banner RMQTT"));
+            queue(broker.port(), "1");
+            expectQueued(broker.port(), "t=1");
         }
     }
 }

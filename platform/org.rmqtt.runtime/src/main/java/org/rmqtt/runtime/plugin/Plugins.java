@@ -42,6 +42,9 @@ final class Plugins implements PluginRegistry {
     /** The launcher installs such a plug-in, with all that it needs, before anything starts. */
     private static final String FIRST = "RMQTT-First";
 
+    /** It is awaited even if its bundle is missing. Otherwise the node would acknowledge from memory. */
+    private static final String STORAGE = "rmqtt-session-storage";
+
     private static final String INSTALLS = "(rmqtt.installs=rest)";
     private static final int LOCK_TRIES = 100;
     private static final long LOCK_PAUSE_NANOS = 100_000_000;
@@ -94,16 +97,18 @@ final class Plugins implements PluginRegistry {
 
     /** Whether the node is not to serve clients before a plug-in says that it is ready. */
     boolean isAwaited(String name) {
-        return look(name)
-                .filter(bundle -> "true".equals(bundle.getHeaders("").get(AWAITED)))
-                .isPresent();
+        return name.equals(STORAGE)
+                || look(name)
+                        .filter(bundle -> "true".equals(bundle.getHeaders("").get(AWAITED)))
+                        .isPresent();
     }
 
     /** Whether a plug-in has to be there before clients can connect, however long it takes. */
     boolean isFirst(String name) {
-        return look(name)
-                .filter(bundle -> bundle.getHeaders("").get(FIRST) != null)
-                .isPresent();
+        return name.equals(STORAGE)
+                || look(name)
+                        .filter(bundle -> bundle.getHeaders("").get(FIRST) != null)
+                        .isPresent();
     }
 
     /** Starts a plug-in again whose components have not been given the configuration that is there for them. */
@@ -286,6 +291,14 @@ final class Plugins implements PluginRegistry {
             bundle = find(name);
         } catch (PluginException e) {
             unstarted.put(name, "");
+            if (name.equals(STORAGE)) {
+                switches.turnOn(name);
+                throw new PluginException(
+                        "plug-in " + name
+                                + " is not installed, so clients are refused. Install the bundle org.rmqtt.session.storage,"
+                                + " or list the plug-in in plugins.disabled_default_startups to run in memory only",
+                        e);
+            }
             throw e;
         }
         try {
@@ -388,7 +401,8 @@ final class Plugins implements PluginRegistry {
         }
         unstarted.remove(name);
         try {
-            if (look(name).isEmpty() && required.release(name)) {
+            if (look(name).isEmpty() && (required.release(name) || name.equals(STORAGE))) {
+                switches.turnOff(name);
                 return;
             }
             Bundle bundle = find(name);
