@@ -32,7 +32,7 @@ public interface PeerItems {
         return false;
     }
 
-    /** How many of those changes this process could not store because of a full disk or a wrong clock. Their senders retry. */
+    /** How many of those changes this process could not store for lack of space or because of a wrong clock. Their senders retry. */
     long retainedDeferred();
 
     /** How many nodes must fsync such a change before it is acknowledged. */

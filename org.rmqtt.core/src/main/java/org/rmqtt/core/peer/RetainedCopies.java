@@ -4,6 +4,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
@@ -98,7 +99,7 @@ public final class RetainedCopies {
         try {
             Message message = proto.getMessage().isEmpty() ? null : WireMessages.decode(proto.getMessage());
             Copy copy = new Copy(proto.getTopic(), message, proto.getVersionTime(), proto.getVersionNode());
-            RetainedMessages.Merged merged = retained.merge(copy);
+            RetainedMessages.Merged merged = retained.merge(copy, message != null && Ticket.isNeededFor(message));
             if (merged == RetainedMessages.Merged.DEFERRED) {
                 deferred.incrementAndGet();
             } else if (merged == RetainedMessages.Merged.TAKEN) {

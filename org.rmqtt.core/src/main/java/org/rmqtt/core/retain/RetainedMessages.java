@@ -119,7 +119,7 @@ public final class RetainedMessages {
         TAKEN,
         /** It is newer than what was known, but this node cannot store its message. */
         REFUSED,
-        /** This node lacks the message of the topic until its disk has room. */
+        /** This node lacks the message of the topic until it has room, and does not count as its replica. */
         DEFERRED,
         /** It is not newer than what is known. */
         KNOWN
@@ -216,6 +216,10 @@ public final class RetainedMessages {
         if (old == null && maxMessages > 0 && trie.count() >= maxMessages) {
             return RetainRefusal.COUNT;
         }
+        return lackOfSpace(topic, weight, old, mayOverdraw);
+    }
+
+    private RetainRefusal lackOfSpace(String topic, int weight, RetainedSlot old, boolean mayOverdraw) {
         if (!payloads.hasStorageFor(weight - (old == null ? 0 : old.weight()), mayOverdraw)) {
             return RetainRefusal.STORAGE;
         }
@@ -620,21 +624,24 @@ public final class RetainedMessages {
     /**
      * Takes in a change of another node if it is newer than what is known. Of a message that is refused only the version is known from
      * then on.
+     *
+     * @param isAwaited whether its publisher counts on this node as a replica. The publisher's node has then applied the count limit
      */
-    public Merged merge(Copy copy) {
+    public Merged merge(Copy copy, boolean isAwaited) {
         String topic = copy.topic();
         Message message = copy.message();
         RetainRefusal refusal;
         synchronized (this) {
             RetainedSlot old = trie.slot(topic);
             Version theirs = new Version(copy.versionTime(), copy.versionNode(), message == null);
-            if (!isNews(topic, old, theirs)) {
+            boolean isRetry = isAwaited && withheld.containsKey(topic) && theirs.equals(versions.of(topic, old));
+            if (!isRetry && !isNews(topic, old, theirs)) {
                 return lacksStorage && withheld.containsKey(topic) ? Merged.DEFERRED : Merged.KNOWN;
             }
             if (message != null && adopts(old, theirs, message.number(), message.createdMillis())) {
                 return Merged.TAKEN;
             }
-            refusal = message == null ? null : refusalOf(topic, Weight.of(message), old, true);
+            refusal = message == null ? null : refusalOfCopy(message, old, isAwaited);
             if (message == null) {
                 delete(old);
                 know(topic, theirs);
@@ -654,7 +661,17 @@ public final class RetainedMessages {
             return Merged.TAKEN;
         }
         incidents.refused(refusal, message);
-        return refusal == RetainRefusal.STORAGE ? Merged.DEFERRED : Merged.REFUSED;
+        return isAwaited || refusal == RetainRefusal.STORAGE ? Merged.DEFERRED : Merged.REFUSED;
+    }
+
+    /** Nodes with equal limits can each admit a last message at the same time, and must still be replicas for each other. */
+    private RetainRefusal refusalOfCopy(Message message, RetainedSlot old, boolean isAwaited) {
+        int weight = Weight.of(message);
+        if (!isAwaited) {
+            return refusalOf(message.topic(), weight, old, true);
+        }
+        RetainRefusal refusal = lackOfSpace(message.topic(), weight, old, true);
+        return refusal == RetainRefusal.MEMORY && payloads.hasReserveFor(message.topic(), weight) ? null : refusal;
     }
 
     private void withhold(Message message, Version version, RetainRefusal refusal) {

@@ -133,6 +133,12 @@ final class RetainedPayloads {
         return admits(index + weight) || (!hasTooManyUnwritten() && admits(index));
     }
 
+    /** Whether a replica fits into the slightly larger share that only replicas may use. */
+    boolean hasReserveFor(String topic, int weight) {
+        return budget.admits(
+                budget.held(Holder.RETAINED), (long) RetainedTree.indexBytes(topic) + weight, TIMES_FREE + 1);
+    }
+
     boolean admits(long bytes) {
         return bytes <= 0 || budget.admits(budget.held(Holder.RETAINED), bytes, TIMES_FREE);
     }

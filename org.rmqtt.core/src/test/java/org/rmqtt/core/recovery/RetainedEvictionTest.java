@@ -200,7 +200,7 @@ class RetainedEvictionTest {
         assertThat(node.all()).hasSize(TOPICS - 1);
         assertThat(node.alarms()).containsExactly("lost");
         assertThat(node.retained.digest()).isNotEqualTo(digest);
-        assertThat(node.retained.merge(replica)).isEqualTo(Merged.TAKEN);
+        assertThat(node.retained.merge(replica, false)).isEqualTo(Merged.TAKEN);
         assertThat(node.retained.digest()).isEqualTo(digest);
     }
 
@@ -268,7 +268,8 @@ class RetainedEvictionTest {
         assertThat(node.alarms()).containsExactly("payload_size");
 
         node.retained.accept(message("a", "v"));
-        assertThat(node.retained.merge(new Copy("b", message("b", "v"), 1, 2))).isEqualTo(Merged.REFUSED);
+        assertThat(node.retained.merge(new Copy("b", message("b", "v"), 1, 2), false))
+                .isEqualTo(Merged.REFUSED);
         assertThat(node.alarms()).containsExactly("payload_size", "count", "replicas");
 
         node.retained.configure(RetainSettings.DEFAULT);

@@ -50,7 +50,9 @@ class RetainedCopiesTest {
     }
 
     private static List<Merged> copy(RetainedMessages from, RetainedMessages to) {
-        return RetainedContent.copies(from).stream().map(to::merge).toList();
+        return RetainedContent.copies(from).stream()
+                .map(copy -> to.merge(copy, false))
+                .toList();
     }
 
     private static List<String> topics(RetainedMessages node) {
@@ -148,7 +150,7 @@ class RetainedCopiesTest {
         RetainedMessages away = node(1, 0);
         away.accept(message("before", "1"));
         long left = System.currentTimeMillis();
-        away.merge(new Copy("meanwhile", message("meanwhile", "1"), RetainedVersions.timeOf(left + 5000), 1));
+        away.merge(new Copy("meanwhile", message("meanwhile", "1"), RetainedVersions.timeOf(left + 5000), 1), false);
         away.doubtBefore(left + 1000);
         assertThat(away.topics()).containsExactly("meanwhile");
     }
@@ -198,7 +200,7 @@ class RetainedCopiesTest {
     void whatOthersHaveRemovedLongAgoDoesNotComeBackOutOfAStore() {
         Kept store = new Kept(old("removed", "1"), old("kept", "1"), old("changed", "1"), message("new", "1"));
         RetainedMessages other = node(2, 0);
-        other.merge(new Copy("kept", old("kept", "1"), RetainedVersions.timeOf(LONG_AGO), 2));
+        other.merge(new Copy("kept", old("kept", "1"), RetainedVersions.timeOf(LONG_AGO), 2), false);
         other.accept(message("changed", "2"));
         RetainedMessages back = node(1, store);
         copy(other, back);
@@ -215,7 +217,7 @@ class RetainedCopiesTest {
     @Test
     void aStoreThatKnowsMoreThanAnotherNodeHasTheLastWord() {
         RetainedMessages other = node(2, 0);
-        other.merge(new Copy("t", old("t", "older"), RetainedVersions.timeOf(LONG_AGO - 5000), 2));
+        other.merge(new Copy("t", old("t", "older"), RetainedVersions.timeOf(LONG_AGO - 5000), 2), false);
         RetainedMessages back = node(1, new Kept(old("t", "newer")));
         copy(other, back);
         copy(back, other);

@@ -78,14 +78,14 @@ class RetainedMemoryTest {
         retained.replicate(1);
         int kept = fill();
         Copy copy = new Copy("copy", message("copy", PICTURE), RetainedVersions.timeOf(System.currentTimeMillis()), 2);
-        assertThat(retained.merge(copy)).isEqualTo(Merged.REFUSED);
+        assertThat(retained.merge(copy, false)).isEqualTo(Merged.REFUSED);
         retained.sweep(0);
-        assertThat(retained.merge(copy)).as("there is no room yet").isEqualTo(Merged.KNOWN);
+        assertThat(retained.merge(copy, false)).as("there is no room yet").isEqualTo(Merged.KNOWN);
         for (int i = 0; i < kept; i++) {
             retained.accept(message("picture/" + i, 0));
         }
         retained.sweep(0);
-        assertThat(retained.merge(copy)).isEqualTo(Merged.TAKEN);
+        assertThat(retained.merge(copy, false)).isEqualTo(Merged.TAKEN);
     }
 
     @Test

@@ -34,10 +34,10 @@ class RetainedRepairTest {
         TestNode sender = nodes.node(1);
         RetainedMessages source = sender.cluster.parts.retained();
         RetainedMessages target = nodes.node(2).cluster.parts.retained();
-        target.merge(new RetainedMessages.Copy("r/0", message(0), 1, 2));
-        source.merge(new RetainedMessages.Copy("r/0", null, 2, 1));
+        target.merge(new RetainedMessages.Copy("r/0", message(0), 1, 2), false);
+        source.merge(new RetainedMessages.Copy("r/0", null, 2, 1), false);
         for (int i = 1; i <= TOPICS; i++) {
-            source.merge(new RetainedMessages.Copy("r/" + i, message(i), 2, 1));
+            source.merge(new RetainedMessages.Copy("r/" + i, message(i), 2, 1), false);
         }
         CompletableFuture<RetainedRepair> ended = new CompletableFuture<>();
 

@@ -160,7 +160,7 @@ class RetainedSyncTest {
         compare(2, 77, true);
         assertThat(sync.isWhole()).isFalse();
         seconds = 9;
-        retained.merge(new RetainedMessages.Copy("late", message("late"), 1L << 20, 2));
+        retained.merge(new RetainedMessages.Copy("late", message("late"), 1L << 20, 2), false);
         assertThat(sync.isWhole()).isFalse();
         seconds = 18;
         assertThat(sync.isWhole()).as("one has come meanwhile").isFalse();
@@ -183,7 +183,7 @@ class RetainedSyncTest {
     void theWaitForRetainedMessagesHasAnEnd() {
         compare(2, 77, true);
         for (seconds = 0; seconds <= 120; seconds += 8) {
-            retained.merge(new RetainedMessages.Copy("t" + seconds, message("t" + seconds), 1L << 20, 2));
+            retained.merge(new RetainedMessages.Copy("t" + seconds, message("t" + seconds), 1L << 20, 2), false);
             assertThat(sync.isWhole()).as("after %d s", seconds).isFalse();
         }
         seconds = 121;

@@ -7,7 +7,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.memory.Holder;
+import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.replication.ReplicaPolicy;
+import org.rmqtt.core.retain.RetainSettings;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -118,6 +121,35 @@ class RetainedDurabilityTest extends ClusterScenario {
         until("node 2 refuses it", () -> runtime(2).counters().get("retained.refused.storage") > 0);
         cluster.node(2).disk().setFull(false);
         expectToSurvive("exceeds the overdraft");
+    }
+
+    @Test
+    void aNodeAtItsCountLimitStillStoresTheMessage() {
+        start(ReplicaPolicy.DEFAULT);
+        retain("", 0);
+        publisher.publish(new SimClient.Published("other", "fills the limit", QoS.AT_LEAST_ONCE, true, 0));
+        awaitAcknowledgement();
+        terminate(3);
+        clean("local", 2);
+        broker(2).registry().get("local").context().services().retained().configure(new RetainSettings(1, LARGE, 0));
+        retain("new", 0);
+        expectToSurvive("new");
+    }
+
+    @Test
+    void aNodeAtItsMemoryLimitDoesNotCount() {
+        start(ReplicaPolicy.DEFAULT);
+        retain("", 0);
+        awaitAcknowledgement();
+        terminate(3);
+        MemoryBudget memory = broker(2).memory();
+        long rest = memory.free();
+        memory.add(Holder.RETAINED, rest);
+        retain("new", 0);
+        expectNoAcknowledgement();
+        // too little for a message of its own clients, but enough for a replica
+        memory.add(Holder.RETAINED, -rest * 18 / 100);
+        expectToSurvive("new");
     }
 
     @Test
