@@ -82,6 +82,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     final MemberReadiness readiness = new MemberReadiness(this);
     final ClusterReport report = new ClusterReport(this);
     final UnreplicatedData unreplicated = new UnreplicatedData(this);
+    final QueueConflicts conflicts = new QueueConflicts(this);
     final ClientDrain clientDrain = new ClientDrain(this);
     private final LogSlot slot = new LogSlot(this);
     private volatile ClusterSettings settings = ClusterSettings.DEFAULT;
@@ -252,6 +253,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         hub.leave();
         Set<String> stay =
                 staying.stream().map(each -> each.client().clientId()).collect(Collectors.toSet());
+        conflicts.onLeave(stay);
         replica.with(shared -> {
             replica.observeNothing();
 
@@ -406,6 +408,14 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
             // the cluster would take this node for one with an empty disk
             return joinLater(newLog);
         }
+        return isMember()
+                ? attemptJoin(newLog)
+                : conflicts
+                        .check()
+                        .thenComposeAsync(isClear -> isClear ? attemptJoin(newLog) : joinLater(newLog), thread);
+    }
+
+    private CompletableFuture<Void> attemptJoin(CommandLog newLog) {
         Membership before = transition(now -> now.isInCluster() ? now : new Membership.Joining(now));
         return new JoinOperation(this, before instanceof Membership.Expelled expelled ? expelled.returning() : null)
                 .run()

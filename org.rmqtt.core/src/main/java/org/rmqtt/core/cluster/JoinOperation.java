@@ -170,7 +170,10 @@ final class JoinOperation {
                 boolean isKnown = cluster.replica.client(each.client().clientId()) != null;
                 (isKnown && cluster.standalone.isUnclaimed(each) ? outdated : sessions).add(each);
             }
-            return importAll(sessions);
+            // a queue may have been created since the check before this attempt
+            return cluster.conflicts
+                    .check()
+                    .thenComposeAsync(isClear -> isClear ? importAll(sessions) : giveUp(), cluster.thread);
         });
     }
 
@@ -184,8 +187,7 @@ final class JoinOperation {
             return CompletableFuture.completedFuture(true);
         }
         if (attempts == 0) {
-            Command left = new Command.NodeLeft(self, true, parts.env().currentTimeMillis());
-            return operations.ask(cluster.replica, left, GIVE_UP_MILLIS).thenApply(reply -> false);
+            return giveUp();
         }
         List<Imports.Session> failed = new ArrayList<>();
         CompletableFuture<Void> batches = Operations.DONE;
@@ -194,6 +196,11 @@ final class JoinOperation {
             batches = operations.then(batches, () -> importBatch(batch, failed));
         }
         return operations.then(batches, () -> importAll(failed, attempts - 1));
+    }
+
+    private CompletableFuture<Boolean> giveUp() {
+        Command left = new Command.NodeLeft(self, true, parts.env().currentTimeMillis());
+        return operations.ask(cluster.replica, left, GIVE_UP_MILLIS).thenApply(reply -> false);
     }
 
     private CompletableFuture<Void> importBatch(List<Imports.Session> batch, List<Imports.Session> failed) {

@@ -54,6 +54,8 @@ final class MemberReadiness {
             return membership.hasLeft() && cluster.drainsOnStop()
                     ? "this node has left the cluster, and refuses clients because on_stop is \"drain\""
                     : "";
+        } else if (!cluster.conflicts.reason().isEmpty()) {
+            return cluster.conflicts.reason();
         } else if (membership instanceof Membership.Expelled) {
             return "this node was declared down, and is rejoining";
         } else if (membership instanceof Membership.Joining || membership instanceof Membership.Waiting) {

@@ -562,10 +562,13 @@ public final class InboxMover implements StateObserver, Inboxes {
      */
     public boolean isImportUnfinished(ClientRecord client) {
         InboxPlace place = isMember || client == null ? null : client.inbox();
-        return place != null
-                && place.term() != place.id()
-                && place.copies().equals(List.of(ownNode))
-                && !store.has(place.id());
+        return place != null && place.term() != place.id() && hasNoReplica(client);
+    }
+
+    /** Whether the state names only this node for a client's inbox, and this node has no replica of it. Only before it joins. */
+    public boolean hasNoReplica(ClientRecord client) {
+        InboxPlace place = client.inbox();
+        return place != null && place.copies().equals(List.of(ownNode)) && !store.has(place.id());
     }
 
     private static boolean isOfTerm(Session session, InboxPlace place) {

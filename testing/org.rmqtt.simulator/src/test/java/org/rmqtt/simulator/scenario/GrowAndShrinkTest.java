@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.broker.ClusterView;
+import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
@@ -241,6 +242,63 @@ class GrowAndShrinkTest extends ClusterScenario {
         awaitReplicated(2);
         publish(clean("publisher", 2), "jobs", "d");
         expect(worker(2), "a", "b", "c", "d");
+    }
+
+    /** The cluster has the old queue of node 1, which then starts without the plug-in and creates another one. */
+    private void runAloneAgain() {
+        runAlone(1);
+        publishAll("jobs");
+        grow();
+        awaitReplicated(2);
+        terminate(1);
+        cluster.node(1).startStandalone();
+        cluster.node(1).process().setClockOffset(elapsedMillis);
+        until("node 1 is ready", cluster.node(1)::isReady);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFormerMemberJoinsOnlyWhenThatDropsNoQueue(boolean restarts) {
+        runAloneAgain();
+        publish(clean("publisher", 1), "jobs", "d");
+        if (restarts) {
+            terminate(1);
+            start(1);
+        } else {
+            cluster.node(1).startPlugin();
+        }
+        cluster.scheduler().runFor(20_000);
+        ClusterView waiting = await(runtime(1).cluster());
+        expect(worker(2), "a", "b", "c", "d");
+        assertThat(waiting.toString()).contains("both have the queues [$rmqtt/feed/1/$queue/jobs]");
+        awaitReplicated(2);
+    }
+
+    @Test
+    void anEmptyQueueOfAFormerMemberDoesNotDelayItsRestart() {
+        runAloneAgain();
+        terminate(1);
+        start(1);
+        awaitReplicated(2);
+        expect(worker(1), TEXTS);
+    }
+
+    @Test
+    void aQueueThatLeftWithoutAQuorumDoesNotConflictWithItsOwnReplica() {
+        create(1, SimCluster.Settings.of(3)).start();
+        FeedSettings settings =
+                new FeedSettings("bridge", Set.of("t"), Set.of(), 5, 100, 1000, Duration.ofDays(7), true);
+        Feed feed = runtime(1).feed(settings, batch -> {});
+        await(feed.ready());
+        publishAll("t");
+        Runnable heal = cluster.partition(List.of(1L));
+        cluster.node(1).stopPlugin();
+        cluster.scheduler().runFor(20_000);
+        publishAll("t");
+        heal.run();
+        join(1);
+        settle();
+        assertThat(feed.queue().messages()).isEqualTo(6);
     }
 
     @Test
