@@ -33,12 +33,13 @@ import org.slf4j.LoggerFactory;
 public final class ShippedPluginHost implements PluginHost {
     private static final Logger LOG = LoggerFactory.getLogger(ShippedPluginHost.class);
     private static final long START_TIMEOUT_SECONDS = 60;
+    private static final String JOURNAL_COMPONENT = "org.rmqtt.core.broker.JournalComponent";
 
     /** The components through which the core binds the services of plug-ins, as it does in {@code rmqttd}. */
     private static final List<String> CORE_COMPONENTS = List.of(
             "org.rmqtt.core.hook.HookRegistrar",
             "org.rmqtt.core.event.ListenerRegistrar",
-            "org.rmqtt.core.broker.JournalComponent",
+            JOURNAL_COMPONENT,
             "org.rmqtt.core.broker.MessageStoreComponent");
 
     /** The most recently started is first. */
@@ -124,15 +125,21 @@ public final class ShippedPluginHost implements PluginHost {
         return registered;
     }
 
-    /** Reads the services twice, because one may be registered while another becomes ready. */
+    /** Reads the services anew each time, because one may be registered while another becomes ready. */
     private void awaitReadiness() {
+        // the core would retry a journal that has not opened, but the caller of start() can be told
+        readiness()
+                .filter(each -> each.getClass().getName().equals(JOURNAL_COMPONENT))
+                .forEach(ShippedPluginHost::requireHealthy);
         readiness().forEach(plugin -> await(plugin.plugin(), plugin.ready(), plugin::trouble));
-        readiness().forEach(plugin -> {
-            String trouble = plugin.trouble();
-            if (!trouble.isEmpty()) {
-                throw new IllegalStateException(plugin.plugin() + " failed to start: " + trouble);
-            }
-        });
+        readiness().forEach(ShippedPluginHost::requireHealthy);
+    }
+
+    private static void requireHealthy(Readiness plugin) {
+        String trouble = plugin.trouble();
+        if (!trouble.isEmpty()) {
+            throw new IllegalStateException(plugin.plugin() + " failed to start: " + trouble);
+        }
     }
 
     private Stream<Readiness> readiness() {

@@ -157,7 +157,7 @@ class ShippedPluginsIT {
             }
             publisher.publish("queued", "1");
             publisher.publish("stored", "2");
-            assertThatThrownBy(builder::start).hasMessageContaining("is in use");
+            assertThatThrownBy(builder::start).hasMessageContainingAll("failed to start", "is in use");
         }
         try (Rmqtt broker = builder.start();
                 Paho early = new Paho(broker, "early");
