@@ -68,6 +68,7 @@
           <systemPropertyVariables>
             <rmqtt.root>${project.basedir}/../..</rmqtt.root>
             <rmqtt.version>${project.version}</rmqtt.version>
+            <rmqtt.excluded.groups>${rmqtt.excluded.groups}</rmqtt.excluded.groups>
             <rmqtt.jedis.version>${jedis.version}</rmqtt.jedis.version>
             <rmqtt.maven.home>${maven.home}</rmqtt.maven.home>
             <rmqtt.maven.version>${maven.version}</rmqtt.maven.version>
