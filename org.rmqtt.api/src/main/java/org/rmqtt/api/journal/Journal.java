@@ -14,6 +14,9 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface Journal {
+    /** The id of the condition that the storage plug-in registers. Its property {@code ram} says that no journal will be offered. */
+    String TYPE_CONDITION = "rmqtt.storage.type";
+
     /** Takes what {@link #recover} finds. */
     @FunctionalInterface
     interface Visitor {

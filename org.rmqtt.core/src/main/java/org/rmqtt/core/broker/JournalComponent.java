@@ -124,7 +124,7 @@ public final class JournalComponent implements Readiness {
     @Reference(
             cardinality = ReferenceCardinality.OPTIONAL,
             policy = ReferencePolicy.DYNAMIC,
-            target = "(" + Condition.CONDITION_ID + "=rmqtt.storage.type)")
+            target = "(" + Condition.CONDITION_ID + "=" + Journal.TYPE_CONDITION + ")")
     synchronized void setStorageType(ServiceReference<Condition> type) {
         registerReadiness();
         isRam = Boolean.TRUE.equals(type.getProperty("ram"));

@@ -45,8 +45,7 @@ public final class LoopJournal {
     private boolean writesLater;
     private boolean ticks;
 
-    /** Who waits for the group that is being written; null if there is none. */
-    private List<Runnable> underWay;
+    private boolean isGroupInFlight;
 
     /**
      * The journal of one loop.
@@ -187,7 +186,7 @@ public final class LoopJournal {
      * and what is acknowledged meanwhile need not be written.
      */
     private void write() {
-        if (underWay != null || gathers()) {
+        if (isGroupInFlight || gathers()) {
             return;
         }
         append();
@@ -201,7 +200,7 @@ public final class LoopJournal {
         }
         List<Runnable> group = waiting;
         waiting = new ArrayList<>();
-        underWay = group;
+        isGroupInFlight = true;
         if (journal == null) {
             finish(group);
         } else {
@@ -230,7 +229,7 @@ public final class LoopJournal {
     private void finish(List<Runnable> group) {
 
         group.forEach(Runnable::run);
-        underWay = null;
+        isGroupInFlight = false;
         if (!fresh.isEmpty() || isAwaited()) {
             write();
         }

@@ -1,5 +1,6 @@
 package org.rmqtt.core.journal;
 
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.env.Environment;
@@ -8,14 +9,13 @@ import org.rmqtt.core.env.Environment;
 public final class NodeJournal {
     private final Environment env;
     private final AtomicLong loops = new AtomicLong();
+    private final CompletableFuture<Void> recovery = new CompletableFuture<>();
     private volatile JournalAttachment journal;
     private volatile SessionNumbers sessions = (clientId, epoch) -> SessionNumbers.NOT_KEPT;
     private volatile boolean isReplicated;
     private volatile boolean isIndexFull;
 
     private volatile boolean isRequired;
-
-    private volatile boolean hasRecovered;
 
     /** A node without a journal. */
     public NodeJournal(Environment env) {
@@ -43,14 +43,14 @@ public final class NodeJournal {
         return isRequired;
     }
 
-    /** The stored state has been loaded. */
-    public void recovered() {
-        hasRecovered = true;
+    /** Completed when the stored state has been loaded. */
+    public CompletableFuture<Void> recovery() {
+        return recovery;
     }
 
     /** Whether the node does not know its stored sessions yet. It then admits no client, and joins no cluster. */
     public boolean awaitsRecovery() {
-        return isRequired && !hasRecovered;
+        return isRequired && !recovery.isDone();
     }
 
     /** Sets whether the node is in a cluster that replicates inboxes, with or without a journal. */

@@ -2,7 +2,6 @@ package org.rmqtt.core.recovery;
 
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -25,7 +24,6 @@ public final class JournalSupervisor {
     private final JournalBinding binding;
     private final NodeJournal node;
     private final ScheduledExecutorService thread;
-    private final CompletableFuture<Void> opened = new CompletableFuture<>();
 
     private volatile @Nullable Journal offered;
     /** Why the offered journal is not in use; empty if it is. */
@@ -69,9 +67,8 @@ public final class JournalSupervisor {
         setGrace(OPENING_SECONDS);
         try {
             binding.use(journal);
-            node.recovered();
             failure = "";
-            opened.complete(null);
+            node.recovery().complete(null);
         } catch (JournalMismatchException e) {
             fail(String.valueOf(e.getMessage()), null);
         } catch (IOException e) {
@@ -111,7 +108,7 @@ public final class JournalSupervisor {
 
     /** Completes when the first journal has been recovered. */
     public CompletionStage<Void> opened() {
-        return opened;
+        return node.recovery();
     }
 
     /** Why nothing can be persisted, for operators; empty if there is no problem. Does not block. */

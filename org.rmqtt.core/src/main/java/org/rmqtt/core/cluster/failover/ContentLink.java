@@ -143,8 +143,7 @@ final class ContentLink {
             return;
         }
         parts.next((records, isLast) -> loop.execute(() -> {
-            // a read of a damaged journal ends, without the lost records, when this node is no replica any more; the
-            // asker may not know that yet
+            // this node may have ceased to be a replica during the read, and the asker may not know that yet
             InboxPlace place = places.apply(question.getClientId());
             if (place == null || !isSource(place)) {
                 return;

@@ -74,7 +74,7 @@ public final class SessionStorage implements PluginFigures {
                 Condition.INSTANCE,
                 Map.of(
                         Condition.CONDITION_ID,
-                        "rmqtt.storage.type",
+                        Journal.TYPE_CONDITION,
                         "ram",
                         place.folder() == null && !place.isRedis()));
         redis = place.isRedis() ? new RedisPlugin(context) : null;
