@@ -14,6 +14,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Predicate;
 
 /** Keeps connecting to the nodes that a procedure does not concern. */
 final class Bystander {
@@ -35,10 +36,19 @@ final class Bystander {
 
     /** Runs a procedure, during which all other nodes must accept each CONNECT within the limit. */
     void during(Node concerned, Procedure procedure) throws Exception {
+        watch(node -> !node.equals(concerned), "CONNECT beside " + concerned.name, procedure);
+    }
+
+    /** Runs a procedure, during which every node must accept each CONNECT within the limit. */
+    void onAllNodes(Procedure procedure) throws Exception {
+        watch(node -> true, "CONNECT on all nodes", procedure);
+    }
+
+    private void watch(Predicate<Node> isWatched, String description, Procedure procedure) throws Exception {
         Queue<String> violations = new ConcurrentLinkedQueue<>();
         ScheduledExecutorService threads = Executors.newScheduledThreadPool(site.nodes.size());
         for (Node node : site.nodes) {
-            if (!node.equals(concerned)) {
+            if (isWatched.test(node)) {
                 Future<?> unused = threads.scheduleWithFixedDelay(
                         () -> connect(node).ifPresent(violations::add), 0, INTERVAL_MILLIS, TimeUnit.MILLISECONDS);
             }
@@ -49,7 +59,7 @@ final class Bystander {
             threads.shutdown();
             until("the last CONNECT is answered", threads::isTerminated);
         }
-        assertThat(violations).as("CONNECT beside " + concerned.name).isEmpty();
+        assertThat(violations).as(description).isEmpty();
     }
 
     private Optional<String> connect(Node node) {

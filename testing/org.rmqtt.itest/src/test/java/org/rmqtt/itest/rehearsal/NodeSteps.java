@@ -60,6 +60,9 @@ final class NodeSteps {
                 stage.site().containers.install(node.name, BrokerProcess.root());
             });
             stage.fleet().checkDelivery();
+            Model.eventually("nodes of the previous release answer, or say why not", () -> assertThat(
+                            node.call("GET", "/throttled", null).object().getAsJsonArray("errors"))
+                    .allMatch(error -> error.toString().contains("unsupported request")));
         }
     }
 
