@@ -16,6 +16,8 @@ import org.rmqtt.itest.fixture.Peer;
 /** A single node with data that is three days old becomes a cluster of three, of which only the last node stays. */
 final class GrowthStep {
     private static final String TENANT = "globex";
+    private static final String BANNED = "banned@" + TENANT;
+    private static final String PASSWORDS = "/var/lib/rmqtt/passwd";
     private static final String SLEEPER = Ballast.PREFIX + "-old";
     private static final List<String> PAYLOADS =
             IntStream.range(0, 20).mapToObj(Integer::toString).toList();
@@ -51,6 +53,7 @@ final class GrowthStep {
         assertThat(Files.readString(first.log())).as("libfaketime is installed").doesNotContain("cannot be preloaded");
         stage.fleet().checkDelivery();
         storeOldData(first);
+        String token = storeAccess(stage, first);
         expectDelayed(first);
         first.call("PUT", "/bridges/" + Production.BRIDGE + "/plant/pause", null);
         stage.fleet().awaitBacklog();
@@ -58,6 +61,10 @@ final class GrowthStep {
         first.stop();
         Node second = site.provision(BrokerProcess.root());
         Node last = site.provision(BrokerProcess.root());
+        for (Node node : List.of(second, last)) {
+            // step 2 of the guide
+            node.write(PASSWORDS, Files.readString(first.path(PASSWORDS)));
+        }
         for (Node node : site.nodes) {
             site.enableCluster(node);
             site.start(node);
@@ -69,6 +76,34 @@ final class GrowthStep {
         remove(stage, second, last);
         NodeSteps.restart(stage, last);
         expectOldData(last);
+        expectAccess(last, token);
+    }
+
+    /** Adds a user, whom the model checks, a ban and a token. Returns the token's secret. */
+    private static String storeAccess(Stage stage, Node node) throws Exception {
+        String user = "veteran@" + TENANT;
+        node.call("PUT", "/users", Map.of("username", user, "password", Production.PASSWORD));
+        stage.model().users.put(user, true);
+        node.call("PUT", "/users", Map.of("username", BANNED, "password", Production.PASSWORD));
+        node.call("POST", "/bans", Map.of("kind", "username", "value", BANNED, "duration", "7d"));
+        return node.call("POST", "/tokens", Map.of("name", "old", "scope", "read", "duration", "7d"))
+                .object()
+                .get("token")
+                .getAsString();
+    }
+
+    private static void expectAccess(Node node, String token) throws Exception {
+        assertThat(node.tryLogin("checker", BANNED, Production.PASSWORD))
+                .as("the banned user")
+                .isNotZero();
+        node.call("DELETE", "/bans?kind=username&value=" + BANNED, null);
+        assertThat(node.tryLogin("checker", BANNED, Production.PASSWORD))
+                .as("the same without the ban")
+                .isZero();
+        assertThat(node.api(token).get("/clients").status())
+                .as("a request with the old token")
+                .isEqualTo(200);
+        node.call("DELETE", "/tokens?name=old", null);
     }
 
     private static void storeOldData(Node node) throws IOException {

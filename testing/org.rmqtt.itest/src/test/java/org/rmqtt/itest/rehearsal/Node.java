@@ -145,7 +145,11 @@ final class Node {
     }
 
     Api api() {
-        return new Api(HTTPS, "https://" + address() + ":6060", "Authorization", "Bearer " + Production.TOKEN);
+        return api(Production.TOKEN);
+    }
+
+    Api api(String token) {
+        return new Api(HTTPS, "https://" + address() + ":6060", "Authorization", "Bearer " + token);
     }
 
     /** Requires status 200; the body may be null. */
