@@ -11,6 +11,9 @@ public final class Steps {
     /** A command, or a change of the journal. */
     public static final int STATE_CHANGE = 256;
 
+    /** A message with more subscribers than this counts as a fan-out. */
+    public static final long MIN_FAN_OUT = 16;
+
     private static final int ACKNOWLEDGED_DELIVERY = 16;
     private static final int INDEX_NODE = 4;
     private static final int FILTER = 64;

@@ -69,16 +69,18 @@ final class PublishBackpressure {
     }
 
     private void awaitJournal(Message message, boolean isFull, BooleanSupplier isCongested) {
-        if (isFull || !borrow(message, loop.storageWaits(), isCongested)) {
+        if (isFull || !borrow(Weight.of(message), loop.storageWaits(), isCongested)) {
             pause(Hold.STORAGE, loop.storageWaits(), isCongested);
         }
     }
 
-    /** Waits until another loop or node has caught up. A message that takes more than a round of steps is never light. */
+    /** Waits until another loop or node has caught up. The allowance covers less than a round of steps. */
     void awaitCongestion(Message message, long steps, Congestion congestion, Acknowledgements pending) {
         BooleanSupplier isCongested = () -> congestion.holds(!pending.isEmpty());
-        if (steps > client.context().delivery().budget().roundSteps()
-                || !borrow(message, loop.congestionWaits(), isCongested)) {
+        long stepsAsBytes =
+                steps * ALLOWANCE_BYTES / client.context().delivery().budget().roundSteps();
+        if (stepsAsBytes >= ALLOWANCE_BYTES
+                || !borrow(Math.max(Weight.of(message), (int) stepsAsBytes), loop.congestionWaits(), isCongested)) {
             client.context().counters().add(Counter.HANDOVER_CONGESTED);
             pause(Hold.CONGESTION, loop.congestionWaits(), isCongested);
         }
@@ -102,12 +104,12 @@ final class PublishBackpressure {
         }
     }
 
-    private boolean borrow(Message message, BackpressureWaits waits, BooleanSupplier isCongested) {
+    private boolean borrow(int size, BackpressureWaits waits, BooleanSupplier isCongested) {
         long now = client.context().env().nanoTime();
         if (now - penaltyEndNanos < 0) {
             return false;
         }
-        int bytes = Math.max(MIN_MESSAGE_BYTES, Weight.of(message));
+        int bytes = Math.max(MIN_MESSAGE_BYTES, size);
         if (borrowed + bytes > ALLOWANCE_BYTES) {
             penaltyEndNanos = now + PENALTY_NANOS;
             client.context().services().throttled().report(client.client(), ThrottleReason.PUBLISH_VOLUME);

@@ -21,8 +21,6 @@ import org.rmqtt.core.session.Session;
 
 /** The last stages of a connection's PUBLISH packets: routes them in order, and acknowledges or refuses them. Confined to the session's loop. */
 final class PublishRouting {
-    /** With more subscribers than this, a throttled publisher is reported for its fan-out rather than for its rate. */
-    private static final long MIN_FAN_OUT = 16;
     /** From this size on, even a retained message of QoS 0 is in flight until it is persisted. */
     private static final int LARGE_RETAINED_BYTES = 16 * 1024;
 
@@ -87,7 +85,9 @@ final class PublishRouting {
         long work = context.delivery().takeWork();
         client.charge(
                 work,
-                work > MIN_FAN_OUT * Steps.ofDelivery(message) ? ThrottleReason.FAN_OUT : ThrottleReason.PACKET_FLOOD);
+                work > Steps.MIN_FAN_OUT * Steps.ofDelivery(message)
+                        ? ThrottleReason.FAN_OUT
+                        : ThrottleReason.PACKET_FLOOD);
         ReasonCode reason = routed.hasSubscribers() || !v5 ? ReasonCode.SUCCESS : ReasonCode.NO_MATCHING_SUBSCRIBERS;
         Ticket ticket = routed.ticket();
         if (message.retain() && (qos != QoS.AT_MOST_ONCE || message.payload().length >= LARGE_RETAINED_BYTES)) {

@@ -8,4 +8,9 @@ public interface Congestion {
 
     /** Whether its publisher must not be read now; {@code awaitsAcks} if any of that publisher's messages is unacknowledged. */
     boolean holds(boolean awaitsAcks);
+
+    /** Holds while either one does. */
+    default Congestion or(Congestion other) {
+        return other == NONE ? this : awaitsAcks -> holds(awaitsAcks) || other.holds(awaitsAcks);
+    }
 }

@@ -92,6 +92,9 @@ public interface Forwarder {
      */
     boolean catchUp();
 
+    /** Adds backpressure for the last message to a node, which lasts while it and the items before it are more than {@code items}. */
+    default void limitInFlight(long nodeId, long items) {}
+
     /** The backpressure that has been met since the last call. */
     Congestion takeCongestion();
 }

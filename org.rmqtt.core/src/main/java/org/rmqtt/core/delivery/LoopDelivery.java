@@ -208,6 +208,9 @@ public final class LoopDelivery {
                 forwarder.forward(message, found.node(i), routedAt, waited(message), isKept);
             }
         }
+        if (forwards > 0) {
+            chargeRemoteFanOut(message, found);
+        }
         deliverLocally(message, matched, loops, routedAt);
         for (FilterRoutes routes : matched.routes) {
             if (routes.groups().length > 0) {
@@ -225,6 +228,18 @@ public final class LoopDelivery {
             backlog.routed(message, RoutingTable.moment(matched.version, routedAt), SharedDelivery.filtersOf(matched));
         }
         return Routed.Outcome.of(any, openTicket(), shared.takePicked());
+    }
+
+    /** A lane counts items, however many subscribers each has. So the publisher of a fan-out gets two rounds of work in flight. */
+    private void chargeRemoteFanOut(Message message, RouteLookup found) {
+        long subscriptions = found.match().remoteSubscriptions();
+        if (subscriptions > Steps.MIN_FAN_OUT) {
+            long steps = subscriptions * Steps.ofDelivery(message);
+            work += steps;
+            for (int i = 0; i < found.nodeCount(); i++) {
+                forwarder.limitInFlight(found.node(i), 2L * workBudget.roundSteps() / steps);
+            }
+        }
     }
 
     /** Finds the routes of a publisher's message, behind all that has to follow clients by the table that has them. */

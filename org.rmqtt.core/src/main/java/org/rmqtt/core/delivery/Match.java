@@ -34,6 +34,15 @@ final class Match {
         return count;
     }
 
+    /** How many other nodes have. */
+    long remoteSubscriptions() {
+        long count = 0;
+        for (FilterRoutes route : routes) {
+            count += route.remoteCount();
+        }
+        return count;
+    }
+
     /** Whether such a subscriber at another node has a persistent session. */
     boolean isPersistentAt(long nodeId) {
         for (FilterRoutes route : routes) {

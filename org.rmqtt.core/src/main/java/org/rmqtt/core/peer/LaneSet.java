@@ -85,6 +85,8 @@ public final class LaneSet implements Forwarder {
     /** The congested lanes that messages have met since {@link #takeCongestion}. */
     private final Set<OutLane> congested = new LinkedHashSet<>();
 
+    private Congestion inFlightLimits = Congestion.NONE;
+
     /** Whether a retained message has met a full {@link RetainedQuorum} since then. */
     private boolean isQuorumCongested;
 
@@ -404,8 +406,17 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
+    public void limitInFlight(long nodeId, long items) {
+        OutLane lane = out.get(nodeId);
+        if (lane != null) {
+            inFlightLimits = lane.inFlightAbove(items).or(inFlightLimits);
+        }
+    }
+
+    @Override
     public Congestion takeCongestion() {
-        Congestion ofLanes = takeLaneCongestion();
+        Congestion ofLanes = takeLaneCongestion().or(inFlightLimits);
+        inFlightLimits = Congestion.NONE;
         if (!isQuorumCongested) {
             return ofLanes;
         }

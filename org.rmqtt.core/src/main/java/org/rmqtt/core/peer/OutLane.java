@@ -12,6 +12,7 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.state.Command.NodeRef;
@@ -143,6 +144,13 @@ final class OutLane {
         return isFull()
                 || window.isExceededBy(unsent.size() + sent.size(), bytes - parkedBytes)
                         && !isSilent(hub.env().nanoTime(), MAX_PACED_SILENCE_NANOS);
+    }
+
+    /** Holds while more than this many of the items so far are in flight. Later items do not prolong it. */
+    Congestion inFlightAbove(long items) {
+        long limit = firstSent + sent.size() + unsent.size() - items;
+        return awaitsAcks ->
+                firstSent < limit && !isSilent(hub.env().nanoTime(), MAX_PACED_SILENCE_NANOS) && !isEmpty();
     }
 
     /** Whether there is room for a message that may be dropped. */

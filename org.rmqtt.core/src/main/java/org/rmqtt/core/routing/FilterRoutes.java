@@ -27,6 +27,11 @@ public interface FilterRoutes {
         return NO_NODES;
     }
 
+    /** How many subscribers other nodes have, shared ones left out. */
+    default int remoteCount() {
+        return remoteNodes().length;
+    }
+
     /** Whether one of the subscribers at another node has a persistent session. */
     default boolean isPersistentAt(long nodeId) {
         return false;

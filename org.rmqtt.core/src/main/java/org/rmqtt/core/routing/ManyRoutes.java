@@ -23,6 +23,7 @@ final class ManyRoutes implements FilterRoutes {
     private volatile RemoteNode[] remotes = NO_REMOTES;
 
     private int[] remoteCounts = NO_COUNTS;
+    private volatile int remoteCount;
 
     ManyRoutes(String filter) {
         this.filter = filter;
@@ -43,6 +44,11 @@ final class ManyRoutes implements FilterRoutes {
     @Override
     public long[] remoteNodes() {
         return remoteNodes;
+    }
+
+    @Override
+    public int remoteCount() {
+        return remoteCount;
     }
 
     @Override
@@ -84,10 +90,12 @@ final class ManyRoutes implements FilterRoutes {
             setRemotes(grown);
         }
         remoteCounts[place]++;
+        remoteCount = remoteCount + 1;
     }
 
     void removeRemote(RemoteNode node) {
         int place = Arrays.asList(remotes).indexOf(node);
+        remoteCount = remoteCount - (place >= 0 ? 1 : 0);
         if (place >= 0 && --remoteCounts[place] == 0) {
             int last = remotes.length - 1;
             RemoteNode[] shrunk = remotes.clone();

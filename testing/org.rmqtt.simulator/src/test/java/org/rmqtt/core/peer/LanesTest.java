@@ -20,6 +20,7 @@ import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -194,6 +195,23 @@ class LanesTest {
         assertThat(perTurn).isNotEmpty().allMatch(messages -> messages < 40);
         assertThat(nodes.get(2L).of("device0")).containsExactly(texts);
         assertThat(nothingWaits()).isTrue();
+    }
+
+    @Test
+    void thePublisherOfARemoteFanOutWaitsBeforeTheLaneWindowIsFull() {
+        IntStream.range(0, 2000).forEach(i -> subscribe(2, "device" + i, "t"));
+        MiniNode one = nodes.get(1L);
+        one.cut = true;
+        route("first");
+        assertThat(one.lanes().takeCongestion().holds(false)).isFalse();
+
+        IntStream.range(0, LaneWindow.MIN_ITEMS / 2).forEach(i -> route("next"));
+        Congestion congestion = one.lanes().takeCongestion();
+        assertThat(congestion.holds(false)).isTrue();
+
+        one.cut = false;
+        reopen();
+        assertThat(congestion.holds(false)).isFalse();
     }
 
     private static void countPerTurn(MiniNode node, int before, int total, List<Integer> counts) {
