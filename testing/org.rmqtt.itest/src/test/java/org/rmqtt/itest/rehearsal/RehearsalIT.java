@@ -22,6 +22,7 @@ class RehearsalIT {
     @Test
     void aSecuredClusterSurvivesItsOperatorAndARestore() throws Exception {
         play(List.of(
+                "greedy-clients",
                 "set-by-shell",
                 "toggle-plugin",
                 "delete-bridge",
