@@ -17,6 +17,7 @@ import org.rmqtt.bench.load.ProcessFolders;
 /** Running brokers on loopback, which serve one troublemaker after the other. Closing deletes their data, and leaves their logs. */
 final class Deployment implements AutoCloseable {
     static final String HOST = "127.0.0.1";
+    static final int MAX_WARM_UPS = 4;
 
     private static final int START_TIMEOUT_SECONDS = 180;
     private static final int RETAINED_MESSAGES = 100_000;
@@ -71,9 +72,9 @@ final class Deployment implements AutoCloseable {
         return "user" + (Passwords.OUTDATED_USERS + logins.getAndIncrement() % plannedLogins());
     }
 
-    /** Enough for the warm-up, the baseline and one troublemaker. */
+    /** Enough for the baseline after each warm-up, and for one troublemaker. */
     private int plannedLogins() {
-        return 2 * (settings.warmUpSeconds() + 2 * settings.seconds() + 3);
+        return 2 * (MAX_WARM_UPS + 1) * (settings.seconds() + 1);
     }
 
     /** Publishes 100,000 retained messages to {@code site/N/state}, on the first call. */

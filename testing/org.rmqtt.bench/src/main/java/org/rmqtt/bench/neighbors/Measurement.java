@@ -37,6 +37,9 @@ record Measurement(Troublemaker troublemaker, Waits waits, long work, List<Strin
                 violations.add(operation + " +" + extra + " ms");
             }
         }
+        if (troublemaker.equals(Troublemaker.QUIET) && !topology.isQuiet(waits)) {
+            violations.add("the baseline is too slow to compare with; use an idle machine");
+        }
         violations.addAll(waits.failures());
         violations.addAll(errors);
         NODE_DOWN.matcher(log).results().map(MatchResult::group).distinct().forEach(violations::add);

@@ -73,6 +73,18 @@ public final class Neighbors {
         return topologies;
     }
 
+    /** Warms the brokers up until the baseline is quiet, and returns that baseline. */
+    private static Measurement warmUp(Deployment deployment) throws IOException, InterruptedException {
+        for (int round = 1; ; round++) {
+            new Trial(deployment, Troublemaker.WARM_UP)
+                    .run(deployment.settings.warmUpSeconds() * deployment.nodes.size());
+            Measurement baseline = new Trial(deployment, Troublemaker.QUIET).run(deployment.settings.seconds());
+            if (round == Deployment.MAX_WARM_UPS || deployment.topology.isQuiet(baseline.waits())) {
+                return baseline;
+            }
+        }
+    }
+
     /** Replaces unhealthy brokers, so that the next troublemaker is not blamed for them. */
     private static void measure(
             Topology topology, NeighborSettings settings, Iterator<Troublemaker> remaining, Report report)
@@ -81,9 +93,9 @@ public final class Neighbors {
         while (remaining.hasNext()) {
             try (Deployment deployment = new Deployment(topology, settings)) {
                 deployment.start();
-                new Trial(deployment, Troublemaker.WARM_UP).run(settings.warmUpSeconds());
+                Measurement baseline = warmUp(deployment);
                 if (quiet == null) {
-                    quiet = new Trial(deployment, Troublemaker.QUIET).run(settings.seconds());
+                    quiet = baseline;
                     System.out.println(report.add(topology, quiet, quiet.waits()));
                 }
                 Measurement measurement;

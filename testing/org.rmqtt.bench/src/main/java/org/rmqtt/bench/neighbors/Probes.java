@@ -22,9 +22,9 @@ import javax.net.ssl.SSLEngine;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Waits records the failures.
 final class Probes implements AutoCloseable {
-    private static final int TICK_MILLIS = 10;
+    private static final int TICKS_PER_ALLOWANCE = 25;
     private static final int TICKS_PER_VISIT = 5;
-    private static final int TICKS_PER_LOGIN = 70;
+    private static final int LOGIN_PERIOD_MILLIS = 700;
     static final int TIMEOUT_SECONDS = 10;
     private static final String RETAINED_TOPIC = "probe/config";
 
@@ -36,6 +36,7 @@ final class Probes implements AutoCloseable {
     private final Deployment deployment;
     private final Set<Operation> logins;
     private final Waits waits;
+    private final int tickMillis;
     private final Fleet fleet = new Fleet(Deployment.HOST);
     private final List<Pair> pairs = new ArrayList<>();
     private final Map<Long, CompletableFuture<Long>> deliveries = new HashMap<>();
@@ -49,6 +50,7 @@ final class Probes implements AutoCloseable {
         this.deployment = deployment;
         this.logins = logins;
         this.waits = waits;
+        this.tickMillis = deployment.topology.allowanceMillis() / TICKS_PER_ALLOWANCE;
     }
 
     /**
@@ -89,13 +91,13 @@ final class Probes implements AutoCloseable {
     void start() {
         fleet.execute(() -> {
             lastTickNanos = System.nanoTime();
-            fleet.every(TICK_MILLIS, this::tick);
+            fleet.every(tickMillis, this::tick);
         });
     }
 
     private void tick() {
         long now = System.nanoTime();
-        long lag = TimeUnit.NANOSECONDS.toMillis(now - lastTickNanos) - TICK_MILLIS;
+        long lag = TimeUnit.NANOSECONDS.toMillis(now - lastTickNanos) - tickMillis;
         if (lag > longestLagMillis) {
             longestLagMillis = lag;
         }
@@ -109,7 +111,7 @@ final class Probes implements AutoCloseable {
             int visit = ticks / TICKS_PER_VISIT;
             visit(deployment.node(visit).mqttPort(), visit / deployment.nodes.size() % 3 == 0);
         }
-        if (ticks % TICKS_PER_LOGIN == 0) {
+        if (ticks % (LOGIN_PERIOD_MILLIS / tickMillis) == 0) {
             logins.stream()
                     .filter(kind -> kind != Operation.CONNECT && deployment.topology.supports(kind))
                     .forEach(kind -> waits.time(kind, login(kind)).thenAccept(Device::disconnect));
@@ -190,7 +192,7 @@ final class Probes implements AutoCloseable {
         // On the loop, so that the check cannot fall between two steps of a visit.
         while (fleet.await(() -> CompletableFuture.completedFuture(waits.hasPending()))
                 && System.nanoTime() - deadline < 0) {
-            Thread.sleep(TICK_MILLIS);
+            Thread.sleep(tickMillis);
         }
     }
 

@@ -9,6 +9,11 @@ record Topology(boolean isMosquitto, int nodes) {
         return nodes == 1 ? 250 : 1000;
     }
 
+    /** Whether a baseline is fast enough to compare with. Cold brokers and a busy machine give one that would excuse long waits. */
+    boolean isQuiet(Waits baseline) {
+        return baseline.percentile(90) <= allowanceMillis() / 10;
+    }
+
     String label() {
         return isMosquitto ? "Mosquitto" : nodes + (nodes == 1 ? " node" : " nodes");
     }

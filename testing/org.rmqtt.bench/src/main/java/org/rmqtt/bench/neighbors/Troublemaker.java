@@ -33,7 +33,7 @@ record Troublemaker(
             Operation.HTTP_LOGIN);
 
     static final Troublemaker WARM_UP =
-            new Troublemaker("warm-up", QUIET.address, 0, 0, "", QUIET.logins, ConnectTrouble::warmUp);
+            fleet("warm-up", 0, "", ConnectTrouble::warmUp, Operation.TLS_CONNECT, Operation.HTTP_LOGIN);
 
     @FunctionalInterface
     interface Script {

@@ -34,6 +34,16 @@ class ReportTest {
         assertThat(report.hasPassed()).isEqualTo(passes);
     }
 
+    @ParameterizedTest
+    @CsvSource({"25, true", "26, false"})
+    void rejectsASlowBaseline(int millis, boolean passes) {
+        sample(quiet, Operation.PUBACK, millis);
+
+        report.add(SINGLE, new Measurement(Troublemaker.QUIET, quiet, 0, List.of(), "", 0), quiet);
+
+        assertThat(report.hasPassed()).isEqualTo(passes);
+    }
+
     @Test
     void failsOnARefusalHoweverFast() {
         assertThat(waits.time(Operation.CONNECT, CompletableFuture.failedFuture(new IOException("return code 3"))))
