@@ -15,10 +15,12 @@ final class Acknowledgements {
     /** What one publisher may put ahead of others in the journal and on the way to replicas. */
     private static final int MAX_BYTES = 4 * 1024 * 1024;
 
+    private static final int LARGE_BYTES = 16 * 1024;
+
     private final ClientConnection client;
 
     private ArrayDeque<Waiting> waiting;
-    private int bytes;
+    private long bytes;
     private boolean held;
 
     private record Waiting(MqttPacket packet, int packetId, Ticket ticket) {
@@ -57,12 +59,16 @@ final class Acknowledgements {
         updateHold();
     }
 
-    /** Counts the bytes of a message until its ticket is done. Small messages are bounded by their number. */
-    void trackBytes(int size, Ticket ticket) {
+    /**
+     * Counts the bytes of a message until its ticket is done. Small messages are bounded by their number. A large one counts for each
+     * recipient, because it may be sent to the replica of each.
+     */
+    void trackBytes(int size, long recipients, Ticket ticket) {
         if (size > MAX_BYTES / MAX_WAITING) {
-            bytes += size;
+            long total = size < LARGE_BYTES ? size : size * Math.max(1, recipients);
+            bytes += total;
             ticket.whenDone(() -> {
-                bytes -= size;
+                bytes -= total;
                 updateHold();
             });
             updateHold();

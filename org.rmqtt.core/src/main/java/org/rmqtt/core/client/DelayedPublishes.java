@@ -61,7 +61,7 @@ final class DelayedPublishes {
                 durable.whenDone(() -> completeOnReplicas(packetId));
             }
             routing.acknowledge(qos, packetId, ReasonCode.SUCCESS, null, durable);
-            routing.trackInFlight(message, durable);
+            routing.trackInFlight(message, 0, durable);
         }
         return outcome != DelayedMessages.Outcome.PUBLISH_NOW;
     }

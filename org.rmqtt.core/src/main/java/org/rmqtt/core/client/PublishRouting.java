@@ -97,16 +97,16 @@ final class PublishRouting {
             ticket = session.inbox().received().routed(packetId, routed.picked(), ticket);
         }
         acknowledge(qos, packetId, reason, null, ticket);
-        trackInFlight(message, ticket);
+        trackInFlight(message, work, ticket);
         if (congestion.holds(!acknowledgements.isEmpty())) {
             client.backpressure().awaitCongestion(message, work, congestion, acknowledgements);
         }
     }
 
     /** Counts a message towards the bytes that this connection has in flight, until its ticket is done. */
-    void trackInFlight(Message message, @Nullable Ticket ticket) {
+    void trackInFlight(Message message, long work, @Nullable Ticket ticket) {
         if (ticket != null && !ticket.isDone()) {
-            acknowledgements.trackBytes(Weight.of(message), ticket);
+            acknowledgements.trackBytes(Weight.of(message), work / Steps.ofDelivery(message), ticket);
         }
     }
 

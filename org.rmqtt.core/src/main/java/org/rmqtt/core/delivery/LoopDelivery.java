@@ -233,9 +233,9 @@ public final class LoopDelivery {
     /** A lane counts items, however many subscribers each has. So the publisher of a fan-out gets two rounds of work in flight. */
     private void chargeRemoteFanOut(Message message, RouteLookup found) {
         long subscriptions = found.match().remoteSubscriptions();
+        long steps = subscriptions * Steps.ofDelivery(message);
+        work += steps;
         if (subscriptions > Steps.MIN_FAN_OUT) {
-            long steps = subscriptions * Steps.ofDelivery(message);
-            work += steps;
             for (int i = 0; i < found.nodeCount(); i++) {
                 forwarder.limitInFlight(found.node(i), 2L * workBudget.roundSteps() / steps);
             }

@@ -81,7 +81,7 @@ class FairPublishersTest extends ClusterScenario {
         IntStream.range(0, 8)
                 .forEach(i -> heavy.publish(new SimClient.Published("t/" + i, "m" + i, qos, retain, 1 << 20)));
         cluster.scheduler().runFor(100);
-        assertThat(witness.deliveries()).hasSize(4);
+        assertThat(witness.deliveries()).as("1 MB for each of two recipients").hasSize(2);
         cluster.node(1).disk().setSlow(0);
         until("the rest follows", () -> witness.deliveries().size() == 8);
     }
