@@ -37,6 +37,9 @@ class LastPacketTest {
     private static final byte[] PUBLISH = packet(0x30, "t", 0, new byte[60_000]);
     private static final int MORE = 100;
 
+    /** Enough for a reset. Encrypting all would take a cold JVM as long as the broker lingers. */
+    private static final int MORE_WITH_TLS = 5;
+
     @TempDir
     static Path directory;
 
@@ -70,8 +73,9 @@ class LastPacketTest {
         return client;
     }
 
-    private static void sendMore(TestClient client) throws IOException {
-        for (int i = 0; i < MORE; i++) {
+    private static void sendMore(TestClient client, String kind) throws IOException {
+        int packets = kind.equals("tls") || kind.equals("wss") ? MORE_WITH_TLS : MORE;
+        for (int i = 0; i < packets; i++) {
             client.send(PUBLISH);
         }
     }
@@ -92,7 +96,7 @@ class LastPacketTest {
             // the core does not wait for the client
             server.gate.take().awaitClosed();
 
-            sendMore(client);
+            sendMore(client, kind);
 
             client.expect(hex("E0 02 87 00"));
         }
@@ -110,7 +114,7 @@ class LastPacketTest {
             client.send(connect(MqttVersion.V5));
             server.gate.take().awaitClosed();
 
-            sendMore(client);
+            sendMore(client, kind);
 
             client.expect(hex("20 03 00 87 00"));
         }
