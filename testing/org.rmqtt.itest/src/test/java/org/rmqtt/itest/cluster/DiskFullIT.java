@@ -1,6 +1,7 @@
 package org.rmqtt.itest.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.rmqtt.test.support.Await.until;
 
 import java.math.BigInteger;
 import java.nio.file.Files;
@@ -54,7 +55,9 @@ class DiskFullIT {
             nodes.disk(3).fill();
             for (int i = 0; i < 50; i++) {
                 // the log has room for a while in the part of its file that it took before
-                assertThat(elsewhere.subscribe(i + "/" + LONG_LEVEL, 1)).isEqualTo(1);
+                String filter = i + "/" + LONG_LEVEL;
+                // if node 3 leads, the election may outlast the short timeout of a command
+                until("the other nodes commit a subscription", () -> elsewhere.subscribe(filter, 1) == 1);
             }
             nodes.awaitAll(3, "Cluster is down on this node", "the Raft log cannot be written", "No space left");
             nodes.awaitAny("Node 3 is declared down", 1, 2);

@@ -60,7 +60,8 @@ public final class SimNetwork {
 
     /** How long a packet takes, in nanoseconds. */
     long latency() {
-        return 1000L * dice.between(latencyMicros / 4, dice.oneIn(40) && hasSpikes ? 20 * latencyMicros : latencyMicros);
+        return 1000L
+                * dice.between(latencyMicros / 4, dice.oneIn(40) && hasSpikes ? 20 * latencyMicros : latencyMicros);
     }
 
     /** Sets whether one packet in 40 takes up to 20 times as long, which is the default. */
