@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntSupplier;
 import org.rmqtt.api.connection.SessionLoop;
@@ -23,13 +24,13 @@ final class SteppedNode implements SessionLoops, AutoCloseable {
 
     private final List<ManualLoop> loops = List.of(ManualLoop.queueing(0), ManualLoop.queueing(1));
     private ManualLoop current = loops.get(0);
-    private volatile long nanos;
+    private final AtomicLong nanos = new AtomicLong();
 
     SteppedNode() {
         SeededEnvironment env = new SeededEnvironment(1) {
             @Override
             public long nanoTime() {
-                return nanos;
+                return nanos.get();
             }
 
             @Override
@@ -54,7 +55,7 @@ final class SteppedNode implements SessionLoops, AutoCloseable {
 
     /** Moves the clock, and runs the timers with at most this delay. */
     void elapse(long millis) {
-        nanos += TimeUnit.MILLISECONDS.toNanos(millis);
+        nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
         loops.forEach(loop -> loop.reach(millis));
     }
 
