@@ -3,7 +3,7 @@ package org.rmqtt.core.budget;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 
-/** The estimated cost of work on a loop. One step is the cheapest delivery, about 50 ns. */
+/** The estimated cost of work on a loop. One step takes about 50 ns. */
 public final class Steps {
     /** Decoding and handling a small packet, or handing a message to another loop. */
     public static final int PACKET = 8;
@@ -14,7 +14,8 @@ public final class Steps {
     /** A message with more subscribers than this counts as a fan-out. */
     public static final long MIN_FAN_OUT = 16;
 
-    private static final int ACKNOWLEDGED_DELIVERY = 16;
+    private static final int DELIVERY = 4;
+    private static final int ACKNOWLEDGED_DELIVERY = 8;
     private static final int INDEX_NODE = 4;
     private static final int FILTER = 64;
     private static final int BYTES_PER_STEP = 32;
@@ -32,7 +33,7 @@ public final class Steps {
     /** Delivering a message to one session. */
     public static int ofDelivery(Message message) {
         int bytes = message.payload().length + message.topic().length();
-        return (message.qos() == QoS.AT_MOST_ONCE ? 1 : ACKNOWLEDGED_DELIVERY)
+        return (message.qos() == QoS.AT_MOST_ONCE ? DELIVERY : ACKNOWLEDGED_DELIVERY)
                 + ofBytes(Math.max(0, bytes - SMALL_MESSAGE_BYTES));
     }
 

@@ -42,7 +42,10 @@ public final class WorkAccount {
             used = 0;
         }
         used += steps;
-        budget.spend(steps);
+        // the acknowledgements of a fleet must not use up the round of its publisher
+        if (used >= budget.quantum()) {
+            budget.spend(steps);
+        }
     }
 
     /** Whether the owner must {@link #suspend}, because it has used its steps or the round has used its time. */

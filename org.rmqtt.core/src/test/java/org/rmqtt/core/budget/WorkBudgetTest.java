@@ -49,6 +49,17 @@ class WorkBudgetTest {
     }
 
     @Test
+    void lightClientsDoNotUseUpTheRound() {
+        for (int i = 0; i < 1000; i++) {
+            new WorkAccount(budget).charge(budget.quantum() - 1);
+        }
+        WorkAccount publisher = new WorkAccount(budget);
+        publisher.charge(budget.roundSteps() / 2);
+
+        assertThat(publisher.isExhausted()).isFalse();
+    }
+
+    @Test
     void workThatIsSlowerThanItsEstimateYieldsEarly() {
         WorkAccount account = new WorkAccount(budget);
         account.charge(budget.quantum());
