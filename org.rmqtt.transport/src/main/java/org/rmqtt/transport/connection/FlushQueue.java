@@ -15,8 +15,10 @@ import org.rmqtt.api.connection.SessionLoop;
  * own slices, so an acknowledgement never waits behind the other two.
  */
 public final class FlushQueue implements Runnable {
-    /** This many connections take about a millisecond. */
-    static final int SLICE = 128;
+    /** This many replies take about a millisecond. */
+    private static final int URGENT_SLICE = 128;
+    /** A fan-out writes more to each connection, and a connection that waits gathers more for its system call. */
+    private static final int FAN_OUT_SLICE = 32;
 
     static final int BULK_BYTES = 32 << 10;
     static final int BULK_SLICE_BYTES = 4 << 20;
@@ -78,7 +80,8 @@ public final class FlushQueue implements Runnable {
         for (int i = 0; i < batch.size(); i++) {
             Flushable connection = batch.get(i);
             boolean isUrgent = connection.isUrgent();
-            if (connection.pendingBytes() >= BULK_BYTES || (isUrgent ? urgent++ : fanOut++) < SLICE) {
+            if (connection.pendingBytes() >= BULK_BYTES
+                    || (isUrgent ? urgent++ < URGENT_SLICE : fanOut++ < FAN_OUT_SLICE)) {
                 flush(connection);
             } else {
                 (isUrgent ? deferredUrgent : deferredFanOut).add(connection);
@@ -113,13 +116,13 @@ public final class FlushQueue implements Runnable {
         while (bulkBytes < BULK_SLICE_BYTES && !deferredBulk.isEmpty()) {
             flush(removeFirst(deferredBulk));
         }
-        flushSlice(deferredUrgent);
-        flushSlice(deferredFanOut);
+        flushSlice(deferredUrgent, URGENT_SLICE);
+        flushSlice(deferredFanOut, FAN_OUT_SLICE);
         scheduleNextSlice();
     }
 
-    private void flushSlice(Set<Flushable> deferred) {
-        for (int i = 0; i < SLICE && !deferred.isEmpty(); i++) {
+    private void flushSlice(Set<Flushable> deferred, int slice) {
+        for (int i = 0; i < slice && !deferred.isEmpty(); i++) {
             flush(removeFirst(deferred));
         }
     }

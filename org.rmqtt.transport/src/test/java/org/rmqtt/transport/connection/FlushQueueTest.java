@@ -63,7 +63,7 @@ class FlushQueueTest implements SessionLoop {
     }
 
     @ParameterizedTest
-    @CsvSource({"100, false, 128", "500000, false, 9", "500000, true, 9"})
+    @CsvSource({"100, false, 32", "500000, false, 9", "500000, true, 9"})
     void anAcknowledgementDoesNotWaitForAFanOut(int bytes, boolean isUrgent, int perTurn) {
         List<Client> fleet =
                 Stream.generate(() -> new Client(bytes, isUrgent)).limit(1500).toList();
