@@ -31,6 +31,7 @@ import org.rmqtt.api.overload.FairSlots;
 import org.rmqtt.api.packet.ConnAck;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.transport.codec.decode.CodecViolation;
+import org.rmqtt.transport.codec.encode.DirectMemory;
 import org.rmqtt.transport.codec.encode.PublishEncoder;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,7 +100,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     public void handlerAdded(ChannelHandlerContext ctx) {
         channel = ctx.channel();
         streams = channel instanceof StreamChooser.Source source ? source.streams() : null;
-        output = new Output(channel, this);
+        output = new Output(channel, this::onSent, DirectMemory::isScarce);
         writer = new PacketWriter(channel, output);
         inbound = new Inbound(this, channel, info.policy());
         isClosed = !channel.isActive();
@@ -197,11 +198,6 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
 
     void onSent(int bytes) {
         handler.onSent(bytes);
-    }
-
-    void onRelief() {
-        wasFull = true;
-        tellWritable();
     }
 
     private void tellWritable() {

@@ -1,11 +1,14 @@
 package org.rmqtt.transport.connection;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelOutboundBuffer;
+import io.netty.channel.WriteBufferWaterMark;
 import java.util.ArrayDeque;
-import org.rmqtt.transport.codec.encode.DirectMemory;
+import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 
 /**
  * What has been sent on a connection and not been written to its channel: one buffer, which an idle connection does not
@@ -15,34 +18,35 @@ import org.rmqtt.transport.codec.encode.DirectMemory;
  */
 final class Output {
     private static final int SMALL = 256;
-    private static final int PIECE = WaterMarks.HIGH;
-    private static final int LITTLE = 8 << 10;
+    private static final int CHECK_BYTES = WaterMarks.SCARCE.high();
 
     private final Channel channel;
-    private final NettyConnection connection;
+    private final IntConsumer onSent;
+    private final Predicate<ByteBufAllocator> isScarce;
     private ByteBuf buffer;
     private int expected = SMALL;
     private ChannelFuture lastWrite;
-    private boolean awaitsRelief;
+    private int highWaterMark = WaterMarks.HIGH;
+    /** The size at which the buffer is next compared with the high-water mark. */
+    private int nextCheck = CHECK_BYTES;
 
     /** A payload of which the channel has a part, and what comes behind it; null if there is none. */
     private ArrayDeque<ByteBuf> rest;
 
-    /**
-     * No output yet.
-     *
-     * @param connection told what goes out, and when the channel, which had too much for the memory that there is, has written
-     *     it
-     */
-    Output(Channel channel, NettyConnection connection) {
+    /** {@code onSent} gets the size of each write, and {@code isScarce} says whether direct memory is scarce. */
+    Output(Channel channel, IntConsumer onSent, Predicate<ByteBufAllocator> isScarce) {
         this.channel = channel;
-        this.connection = connection;
+        this.onSent = onSent;
+        this.isScarce = isScarce;
     }
 
     /** The buffer to append to. */
     ByteBuf buffer() {
         if (buffer == null) {
-            buffer = channel.alloc().directBuffer(expected);
+            if (expected > CHECK_BYTES) {
+                updateWaterMarks();
+            }
+            buffer = channel.alloc().directBuffer(Math.min(expected, highWaterMark));
         }
         return buffer;
     }
@@ -55,8 +59,20 @@ final class Output {
 
     /** Hands a buffer that has become large to the channel, so that it need not grow. */
     void spill() {
-        if (buffer != null && buffer.readableBytes() >= WaterMarks.HIGH) {
-            write();
+        if (buffer != null && buffer.readableBytes() >= nextCheck) {
+            updateWaterMarks();
+            nextCheck = Math.min(highWaterMark, buffer.readableBytes() + CHECK_BYTES);
+            if (buffer.readableBytes() >= highWaterMark) {
+                write();
+            }
+        }
+    }
+
+    private void updateWaterMarks() {
+        WriteBufferWaterMark marks = isScarce.test(channel.alloc()) ? WaterMarks.SCARCE : WaterMarks.CHANNEL;
+        if (marks.high() != highWaterMark) {
+            highWaterMark = marks.high();
+            channel.config().setWriteBufferWaterMark(marks);
         }
     }
 
@@ -76,25 +92,7 @@ final class Output {
 
     /** Whether the channel and this buffer are below the high-water mark. */
     boolean isWritable() {
-        return channel.isWritable()
-                && rest == null
-                && (buffer == null || buffer.readableBytes() < WaterMarks.HIGH)
-                && (pendingInChannel() < LITTLE || !DirectMemory.isScarce(channel.alloc()) || !awaitRelief());
-    }
-
-    /** False if there is nothing to wait for. */
-    private boolean awaitRelief() {
-        if (lastWrite == null || lastWrite.isDone()) {
-            return false;
-        }
-        if (!awaitsRelief) {
-            awaitsRelief = true;
-            lastWrite.addListener(written -> {
-                awaitsRelief = false;
-                connection.onRelief();
-            });
-        }
-        return true;
+        return channel.isWritable() && rest == null && (buffer == null || buffer.readableBytes() < highWaterMark);
     }
 
     /** Writes everything to the socket, as far as it takes it. */
@@ -142,18 +140,20 @@ final class Output {
             return;
         }
         buffer = null;
+        nextCheck = CHECK_BYTES;
         if (!full.isReadable()) {
             full.release();
             return;
         }
-        expected = Math.max(SMALL, Math.min(WaterMarks.HIGH, (expected + full.readableBytes()) / 2));
+        expected = Math.max(SMALL, Math.min(highWaterMark, (expected + full.readableBytes()) / 2));
         put(full);
     }
 
     private void put(ByteBuf bytes) {
+        updateWaterMarks();
         if (rest != null) {
             rest.add(bytes);
-        } else if (bytes.isDirect() || bytes.readableBytes() <= PIECE) {
+        } else if (bytes.isDirect() || bytes.readableBytes() <= highWaterMark) {
             send(bytes);
         } else {
             rest = new ArrayDeque<>(2);
@@ -164,10 +164,11 @@ final class Output {
 
     /** Gives the channel pieces until it has enough. */
     private void feed() {
+        updateWaterMarks();
         while (rest != null && channel.isWritable()) {
             ByteBuf first = rest.peek();
-            if (first.readableBytes() > PIECE) {
-                send(first.readRetainedSlice(PIECE));
+            if (first.readableBytes() > highWaterMark) {
+                send(first.readRetainedSlice(highWaterMark));
             } else {
                 rest.poll();
                 if (rest.isEmpty()) {
@@ -179,7 +180,7 @@ final class Output {
     }
 
     private void send(ByteBuf bytes) {
-        connection.onSent(bytes.readableBytes());
+        onSent.accept(bytes.readableBytes());
         ChannelFuture written = channel.write(bytes);
         lastWrite = written;
         if (written.isDone() && !written.isSuccess()) {

@@ -10,5 +10,8 @@ public final class WaterMarks {
     /** The marks for the channel of a connection. */
     public static final WriteBufferWaterMark CHANNEL = new WriteBufferWaterMark(LOW, HIGH);
 
+    /** The marks while direct memory is scarce. */
+    static final WriteBufferWaterMark SCARCE = new WriteBufferWaterMark(4 << 10, 8 << 10);
+
     private WaterMarks() {}
 }
