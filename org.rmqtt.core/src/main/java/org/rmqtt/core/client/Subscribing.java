@@ -164,7 +164,7 @@ public final class Subscribing {
         boolean getsRetained = (handling == 0 || handling == 1 && grant == CommandReply.Grant.NEW)
                 && !filter.filter().isShared();
         Runnable retained = getsRetained ? () -> replayRetained(session, filter) : null;
-        if (session.context().delivery().backlog().isOn() && session.outbound().feed() == null) {
+        if (session.context().delivery().backlog().isOn() && !session.outbound().isFeed()) {
             session.earlier().ask(filter.filter(), filter.options(), grant == CommandReply.Grant.NEW, index, retained);
         } else if (getsRetained) {
             replayRetained(session, filter);

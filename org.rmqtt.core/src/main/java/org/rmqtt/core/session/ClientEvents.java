@@ -296,7 +296,7 @@ public final class ClientEvents {
     void droppedUnread(Session session, DropReason reason, int count) {
         boolean isLoss = reason != DropReason.SESSION_ENDED && reason != DropReason.REFUSED;
         // a bridge logs the drops of its own queue
-        if (isLoss && !session.drops().isLogged() && session.outbound().feed() == null) {
+        if (isLoss && !session.drops().isLogged() && !session.outbound().isFeed()) {
             logFirstDrop(session, reason);
         }
         session.drops().add(reason, count, services.env().currentTimeMillis());

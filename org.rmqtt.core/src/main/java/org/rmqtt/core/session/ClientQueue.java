@@ -154,7 +154,7 @@ final class ClientQueue implements Iterable<Queued> {
             if (outbound.redirect(entry)) {
                 return false;
             }
-            if (!outbound.rejectsWhenFull()) {
+            if (!outbound.capacity().rejectsWhenFull()) {
                 dropOldest();
             }
         }
@@ -191,22 +191,20 @@ final class ClientQueue implements Iterable<Queued> {
     /** Brings back the newest messages of an earlier process, which stay in the journal for now. */
     void put(EvictedQueue shelf) {
         far = new Far(shelf, new WaitingLine(outbound));
-        far.bytes = outbound.feed() == null || outbound.feed().countsRecovered() ? shelf.recoveredBytes() : 0;
+        far.bytes = outbound.queuePolicy().countsRecovered() ? shelf.recoveredBytes() : 0;
     }
 
     /** An earlier process may have had another bound. */
     void trim() {
         while (size() > Math.max(1, outbound.maxQueued())
-                && !outbound.rejectsWhenFull()
+                && !outbound.capacity().rejectsWhenFull()
                 && !outbound.session().rejectsPublishers()) {
             dropOldest();
         }
     }
 
     private void dropOldest() {
-        if (outbound.feed() != null) {
-            outbound.feed().pushedOut();
-        }
+        outbound.queuePolicy().pushedOut();
         Queued qos0 = takeQos0();
         if (qos0 != null) {
             outbound.drop(qos0, DropReason.QUEUE_FULL);

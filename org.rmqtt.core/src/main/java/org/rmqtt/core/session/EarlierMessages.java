@@ -66,7 +66,7 @@ public final class EarlierMessages {
 
     private static boolean isTracked(Session session) {
         return session.context().delivery().backlog().isOn()
-                && session.outbound().feed() == null;
+                && !session.outbound().isFeed();
     }
 
     /** Whether the client has already got a live message from the store. */

@@ -7,6 +7,7 @@ import org.rmqtt.api.feed.FeedSettings;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.InnerIds;
@@ -15,7 +16,7 @@ import org.rmqtt.state.InnerIds;
  * What the queue of a feed has beyond that of a client: bounds in bytes and age, and a count of its own of what it drops.
  * Confined to the session's loop.
  */
-public final class FeedQueue {
+public final class FeedQueue implements QueuePolicy {
     private static final int DROPS_IN_A_TURN = 4096;
     /** The rest of a longer queue is left to the journal: the collector would stop all clients to copy it. */
     private static final int SHORT = 8192;
@@ -74,7 +75,8 @@ public final class FeedQueue {
         return settings.whenFull() == WhenFull.REJECT ? Integer.MAX_VALUE : settings.maxMessages();
     }
 
-    WhenFull whenFull() {
+    @Override
+    public WhenFull whenFull() {
         return whenFull;
     }
 
@@ -83,20 +85,52 @@ public final class FeedQueue {
         return leases;
     }
 
-    /** Whether the size of a recovered backlog counts, although it is an estimate after a failover. */
-    boolean countsRecovered() {
+    @Override
+    public boolean countsRecovered() {
         return leases != null || outbound.maxQueued() == Integer.MAX_VALUE;
     }
 
-    /** The queue in relation to its nearest limit. */
-    double usage() {
+    @Override
+    public double usage() {
         long messages = (long) outbound.queued() + (leases == null ? 0 : leases.size());
         long bytes = outbound.queue().bytes() + (leases == null ? 0 : leases.bytes());
         return messages == 0 ? 0 : Math.max((double) messages / maxMessages, (double) bytes / maxBytes);
     }
 
+    /** A feed gets whole topics, and no delivery interceptor applies. */
+    @Override
+    public Message shown(Message message) {
+        return MessageTime.toMachine(message, outbound.session().context().env());
+    }
+
+    @Override
+    public boolean queuesQos0Offline() {
+        return true;
+    }
+
+    @Override
+    public boolean redirectsWhenFull() {
+        return false;
+    }
+
+    @Override
+    public boolean prepareHead() {
+        if (leases == null) {
+            return prune();
+        }
+        lease();
+        return false;
+    }
+
+    @Override
+    public void detached() {
+        if (leases != null) {
+            leases.close();
+        }
+    }
+
     /** Leases what the window of a work queue has room for. */
-    void lease() {
+    private void lease() {
         boolean goesOn = true;
         while (goesOn) {
             // leased messages are never dropped, so they have limits of their own
@@ -106,7 +140,8 @@ public final class FeedQueue {
     }
 
     /** In a cluster, the queue of one node is for what is published there. */
-    boolean wants(Message message, Share share) {
+    @Override
+    public boolean wants(Message message, Share share) {
         if (isLink || outbound.session().context().services().cluster().fetcher() != null) {
             long from = message.origin().nodeId();
             // what is for one receiver goes on to where that is
@@ -118,7 +153,8 @@ public final class FeedQueue {
     }
 
     /** A message of QoS 0 pushes no other one out. */
-    boolean admits(Queued entry) {
+    @Override
+    public boolean admits(Queued entry) {
         return entry.qos() != QoS.AT_MOST_ONCE
                 || outbound.queue().inMemory() < MOST_IN_MEMORY
                         && (whenFull != WhenFull.REJECT || usage() < 1)
@@ -128,16 +164,16 @@ public final class FeedQueue {
     /** The message that was queued last; null if the queue is empty, or has not grown on this node. */
     public Message newest() {
         newest = outbound.queue().isEmpty() ? null : newest;
-        return newest == null ? null : outbound.shown(newest);
+        return newest == null ? null : shown(newest);
     }
 
-    /** A message is being queued. */
-    void queued(Message message) {
+    @Override
+    public void queued(Message message) {
         newest = message;
     }
 
-    /** A message has been put into the queue. */
-    void grown() {
+    @Override
+    public void grown() {
         ClientQueue queue = outbound.queue();
         if (queue.size() > SHORT) {
             queue.leaveLate(queue.inMemory() > MOST_IN_MEMORY);
@@ -147,13 +183,13 @@ public final class FeedQueue {
         }
     }
 
-    /** Messages do not reach the reader. */
-    void dropped(int count) {
+    @Override
+    public void dropped(int count) {
         dropped += count;
     }
 
-    /** The queue has pushed its oldest message out. */
-    void pushedOut() {
+    @Override
+    public void pushedOut() {
         unwanted = Math.max(0, unwanted - 1);
     }
 
@@ -162,7 +198,7 @@ public final class FeedQueue {
     }
 
     /** Drops from the head what is too much or too old; tells whether the head is to be sent. */
-    boolean prune() {
+    private boolean prune() {
         ClientQueue queue = outbound.queue();
         unwanted = Math.min(unwanted, queue.size());
         long now = queue.isEmpty() ? 0 : outbound.session().context().env().currentTimeMillis();

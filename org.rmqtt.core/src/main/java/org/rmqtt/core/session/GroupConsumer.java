@@ -23,7 +23,7 @@ public record GroupConsumer(Session session, SessionConnection connection, Local
     private static Stream<QueueConsumer> of(SharedGroup.Member member) {
         if (member.local() == null
                 || !(member.local().client() instanceof Session session)
-                || session.outbound().feed() != null) {
+                || session.outbound().isFeed()) {
             return Stream.empty();
         }
         SessionConnection connection = session.connection();

@@ -115,7 +115,7 @@ public final class InflightMessages {
 
     private void countDrops(int count) {
         uncommittedDrops = (char) Math.min(Character.MAX_VALUE, (long) uncommittedDrops + count);
-        if (outbound.feed() == null && session().inbox().hasUnloadedInflight()) {
+        if (!outbound.isFeed() && session().inbox().hasUnloadedInflight()) {
             session().loop().execute(this::releaseDropped);
         }
     }

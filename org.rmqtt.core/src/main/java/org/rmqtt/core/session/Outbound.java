@@ -9,30 +9,25 @@ import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.event.DropReason;
-import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.core.budget.WorkAccount;
-import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.Inbox;
 import org.rmqtt.core.inbox.InboxEntry;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
-import org.rmqtt.core.plugin.Hooks;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.InnerIds;
 
 /**
  * Sends messages to one client: at once while the connection, the receive window and the rate limit allow it, and otherwise through a
- * bounded queue. {@link InflightMessages} has what was sent. Confined to the session's loop.
+ * bounded queue. {@link InflightMessages} has what was sent, {@link QueueCapacity} the limits, and {@link QueuePolicy} what
+ * differs for a feed. Confined to the session's loop.
  */
 public final class Outbound {
-    /** The bound of the queue of a session whose own is not known yet. */
-    private static final int DEFAULT_QUEUE = 1000;
-
     /** A connected client is likely to acknowledge a message before it would be written if no more than these wait before it. */
     private static final int SOON = 64;
 
@@ -42,14 +37,11 @@ public final class Outbound {
     private final SessionMemory memory;
     private final InflightMessages inflight = new InflightMessages(this);
     private final ClientQueue queue = new ClientQueue(this, true);
-    /** Null for a client. */
-    private final FeedQueue feed;
+    private final QueuePolicy queuePolicy;
+    private final QueueCapacity capacity;
 
     /** A mailbox queues nothing. */
     private final boolean isMailbox;
-
-    /** Null outside the tenants. */
-    private final QueueQuota quota;
 
     private RetainedDebt debt;
 
@@ -61,12 +53,6 @@ public final class Outbound {
 
     private Revoked revoked;
 
-    /** Null until the session rejects publishers when it is full. */
-    private QueueLimit limit;
-
-    /** Null until a message of a shared group has filled the queue. */
-    private volatile SharedOverflow overflow;
-
     /** The topics that the client may receive; null for all. It stays while the client is offline. */
     private Predicate<String> readable;
 
@@ -75,8 +61,6 @@ public final class Outbound {
 
     /** Whether the last message that is kept was left for the client to be quicker than the journal. */
     private boolean isDeferring;
-
-    private int maxQueue = DEFAULT_QUEUE;
 
     // lives as long as the connection
     private Connection connection;
@@ -93,20 +77,35 @@ public final class Outbound {
         this.session = session;
         this.memory = new SessionMemory(session);
         long node = InnerIds.nodeOfFeed(session.clientId());
-        this.feed = node < 0 ? null : new FeedQueue(this, node);
+        this.queuePolicy = node < 0 ? new ClientQueuePolicy(session) : new FeedQueue(this, node);
         this.isMailbox = InnerIds.isMailbox(session.clientId());
-        this.quota = session.tenant() == null ? null : new QueueQuota(session, session.tenant());
+        this.capacity = new QueueCapacity(session);
         this.held = session.residence().isRecovering() ? new HeldMessages(this, true) : null;
     }
 
-    /** Null unless the session is that of a feed. */
-    public FeedQueue feed() {
-        return feed;
+    /** Whether a plug-in or another node reads the session, and not an MQTT client. */
+    public boolean isFeed() {
+        return queuePolicy instanceof FeedQueue;
     }
 
-    /** Sets how many messages may wait. */
+    /** Only for the session of a feed. */
+    public FeedQueue feed() {
+        return (FeedQueue) queuePolicy;
+    }
+
+    QueuePolicy queuePolicy() {
+        return queuePolicy;
+    }
+
+    QueueCapacity capacity() {
+        return capacity;
+    }
+
+    /** Sets how many messages may wait; 0 leaves the limit unchanged. */
     void bound(int messages) {
-        maxQueue = messages > 0 ? messages : maxQueue;
+        if (messages > 0) {
+            capacity.setMaxMessages(messages);
+        }
     }
 
     private Counters.Page counters() {
@@ -127,7 +126,7 @@ public final class Outbound {
     }
 
     int maxQueued() {
-        return maxQueue;
+        return capacity.maxMessages();
     }
 
     /** Whether a QoS 1 message would be sent now, and no rate limit applies. */
@@ -160,24 +159,6 @@ public final class Outbound {
         return queueDeliveries;
     }
 
-    /** The policy at the limit; null for a feed that no plug-in has opened on this node. */
-    WhenFull whenFull() {
-        return feed == null ? session.context().services().registry().whenFull() : feed.whenFull();
-    }
-
-    boolean rejectsWhenFull() {
-        return whenFull() == WhenFull.REJECT;
-    }
-
-    private void updateLimit() {
-        if (limit == null && (rejectsWhenFull() && (feed != null || !queue.isEmpty()) || session.rejectsPublishers())) {
-            limit = new QueueLimit(this);
-        }
-        if (limit != null) {
-            limit.update();
-        }
-    }
-
     /** For a full session, whose client may be offline: drops the expired messages at the head of the queue. */
     void reviewLimit() {
         long now = session.context().env().currentTimeMillis();
@@ -197,7 +178,7 @@ public final class Outbound {
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
     void accept(Message message, QoS qos, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
-        if (feed != null && !feed.wants(message, share) || share == null && session.hasGotFromStore(message)) {
+        if (!queuePolicy.wants(message, share) || share == null && session.hasGotFromStore(message)) {
             return;
         }
         if (isUnreadable(message)) {
@@ -232,13 +213,10 @@ public final class Outbound {
             if (queue.size() == 1) {
                 // there may be memory for it by now
                 drain();
-            } else if (feed != null) {
-                feed.grown();
+            } else {
+                queuePolicy.grown();
             }
-            updateLimit();
-            if (limit != null && isStored) {
-                limit.delayPublisher(message);
-            }
+            capacity.routed(message, isStored);
         }
     }
 
@@ -278,7 +256,7 @@ public final class Outbound {
 
     /** A message of before the client subscribed, which goes before those that are held back. */
     void acceptEarlier(Message message, QoS qos, int[] subscriptionIds, Share share) {
-        if (feed == null || feed.wants(message, null)) {
+        if (queuePolicy.wants(message, null)) {
             InboxEntry entry = session.inbox().stores(qos) ? store(message, qos, false, subscriptionIds, share) : null;
             enqueue(
                     held == null ? queue : held.earlier,
@@ -303,17 +281,7 @@ public final class Outbound {
 
     /** A message as the client is to see it, with its remaining lifetime; null if it is withheld. */
     Message shown(Message message) {
-        Message seen = feed == null ? session.shown(message) : message;
-        if (seen == null) {
-            return null;
-        }
-        if (feed != null || seen.properties().hasExpiry()) {
-            seen = MessageTime.toMachine(seen, session.context().env());
-        }
-        Hooks hooks = session.context().services().hooks();
-        return hooks.deliveryInterceptors().isEmpty() || feed != null
-                ? seen
-                : hooks.interceptDelivery(session.localClient(), seen);
+        return queuePolicy.shown(message);
     }
 
     /** Sends a message; false if it is too large for the client, or withheld. */
@@ -374,71 +342,29 @@ public final class Outbound {
 
     private void enqueue(ClientQueue line, Queued entry) {
         clientEvents().queued(session, entry.message(), entry.qos());
-        if (feed != null && !feed.admits(entry)) {
-            drop(entry, DropReason.QUEUE_FULL);
-        } else if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
+        if (entry.qos() == QoS.AT_MOST_ONCE && skipsQos0()) {
             counters().add(Counter.QOS0_SKIPPED);
             missed(entry);
-        } else if (quota != null && (entry.qos() == QoS.AT_MOST_ONCE || !rejectsWhenFull()) && !quota.admits(entry)) {
+        } else if (!capacity.admits(entry)) {
             drop(entry, DropReason.QUEUE_FULL);
         } else if (line.add(entry) && line == queue) {
             counters().queued(line.size());
-            updateQuota();
-            if (feed != null) {
-                feed.queued(entry.message());
-            } else if (entry.share() != null && line.size() >= maxQueue) {
-                overflow().markFull(entry.share().filter());
-            }
+            queuePolicy.queued(entry.message());
+            capacity.queued(entry);
         }
-    }
-
-    private SharedOverflow overflow() {
-        overflow = overflow == null ? new SharedOverflow(session) : overflow;
-        return overflow;
-    }
-
-    /** Whether shared groups should skip this session; any thread. */
-    boolean isFull() {
-        return overflow != null && overflow.isFull();
     }
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
     boolean redirect(Queued entry) {
-        // a recovering session has not applied its duplicate filter yet
-        if (entry.share() == null
-                || feed != null
-                || session.residence().isRecovering()
-                || !overflow().redirect(entry)) {
+        if (!capacity.redirect(entry)) {
             return false;
         }
         settle(entry.stored());
         return true;
     }
 
-    /** Charges the present size of the queue to the session's tenant. */
-    void updateQuota() {
-        if (quota != null) {
-            quota.update();
-        }
-    }
-
-    /** See {@link QueueQuota#usage}. */
-    double quotaUsage() {
-        return quota == null ? 0 : quota.usage();
-    }
-
-    /** The session no longer counts for its tenant; any thread. */
-    void closeQuota() {
-        if (quota != null) {
-            quota.close();
-        }
-    }
-
     private boolean skipsQos0() {
-        return connection == null
-                && feed == null
-                && held == null
-                && !session.context().services().registry().storesQos0();
+        return connection == null && held == null && !queuePolicy.queuesQos0Offline();
     }
 
     Session session() {
@@ -478,16 +404,12 @@ public final class Outbound {
     void droppedUnread(int count) {
         clientEvents().droppedUnread(session, DropReason.QUEUE_FULL, count);
         inflight.entriesDropped(count);
-        if (feed != null) {
-            feed.dropped(count);
-        }
+        queuePolicy.dropped(count);
     }
 
     /** Discards a message without reporting a drop to the metrics and listeners. */
     void missed(Queued entry) {
-        if (feed != null) {
-            feed.dropped(1);
-        }
+        queuePolicy.dropped(1);
         SharedCopies.settled(session, entry.share());
         settle(entry.stored());
         if (debt != null) {
@@ -507,9 +429,7 @@ public final class Outbound {
     /** Writes what waits, in order, as far as the client takes it. */
     public void drain() {
         assert session.loop().isInside();
-        if (feed != null && feed.leases() != null) {
-            feed.lease();
-        } else if (feed == null || feed.prune()) {
+        if (queuePolicy.prepareHead()) {
             write();
         }
         if (queueDeliveries != null && !inflight.isResending()) {
@@ -518,11 +438,7 @@ public final class Outbound {
         if (connection != null) {
             queue.readAhead();
         }
-        if (overflow != null) {
-            overflow.drained();
-        }
-        updateQuota();
-        updateLimit();
+        capacity.drained();
     }
 
     private void write() {
@@ -672,7 +588,7 @@ public final class Outbound {
     public void attach(Connection newConnection, ConnectionPolicy newPolicy, boolean isV5, int receiveMaximum) {
         connection = newConnection;
         policy = newPolicy;
-        maxQueue = policy.delivery().maxQueueMessages();
+        capacity.setMaxMessages(policy.delivery().maxQueueMessages());
         Environment env = session.context().env();
         int burst = policy.delivery().rateBurst();
         tokens = burst == 0
@@ -689,9 +605,7 @@ public final class Outbound {
             queueDeliveries.close();
             queueDeliveries = null;
         }
-        if (feed != null && feed.leases() != null) {
-            feed.leases().close();
-        }
+        queuePolicy.detached();
         if (connection != null) {
             connection = null;
             inflight.persistSent();

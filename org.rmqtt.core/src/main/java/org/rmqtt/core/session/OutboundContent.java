@@ -70,7 +70,7 @@ record OutboundContent(Outbound outbound) {
         newer.forEach(queued -> queue().put(persisted(queued)));
         queue().trim();
         session().inbox().setQueueSize(queue().size(), queue().bytes());
-        outbound.updateQuota();
+        outbound.capacity().updateQuota();
         if (!queue().isEmpty()) {
             session().context().counters().queued(queue().size());
         }
@@ -131,7 +131,7 @@ record OutboundContent(Outbound outbound) {
                 inbox.append(sent.stored, sent.packetId, true);
             }
         }
-        if (outbound.feed() != null && outbound.feed().leases() != null) {
+        if (outbound.isFeed() && outbound.feed().leases() != null) {
             outbound.feed().leases().replaceAll(this::persisted);
         }
         queue().replaceAll(this::persisted);

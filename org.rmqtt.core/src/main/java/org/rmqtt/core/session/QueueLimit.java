@@ -48,7 +48,7 @@ final class QueueLimit {
 
     /** Adds or removes the note if the queue has reached or left its limit. */
     void update() {
-        WhenFull policy = outbound.whenFull();
+        WhenFull policy = outbound.queuePolicy().whenFull();
         if (isSubmitted
                 || policy == null
                 || session().isEnded()
@@ -67,15 +67,8 @@ final class QueueLimit {
 
     /** The queue in relation to its nearest limit. */
     private double usage() {
-        FeedQueue feed = outbound.feed();
-        if (outbound.queue().acknowledgedSize() == 0 && feed == null) {
-            // messages of QoS 0 block no publisher
-            return 0;
-        }
-        double usage = feed == null
-                ? Math.max((double) outbound.queue().acknowledgedSize() / outbound.maxQueued(), outbound.quotaUsage())
-                : feed.usage();
-        return session().inbox().mayEvict() || outbound.queued() == 0
+        double usage = outbound.queuePolicy().usage();
+        return usage == 0 || session().inbox().mayEvict() || outbound.queued() == 0
                 ? usage
                 : Math.max(usage, outbound.memory().usage());
     }

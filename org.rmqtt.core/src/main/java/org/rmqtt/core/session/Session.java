@@ -127,7 +127,7 @@ public final class Session implements LocalClient {
 
     @Override
     public boolean isFull() {
-        return outbound.isFull();
+        return outbound.capacity().isFull();
     }
 
     @Override

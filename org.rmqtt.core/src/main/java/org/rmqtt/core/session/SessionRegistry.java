@@ -49,7 +49,7 @@ public final class SessionRegistry {
             }
             out[0] = old;
             if (old != null && old != fresh) {
-                old.outbound().closeQuota();
+                old.outbound().capacity().close();
             }
             if (old != null) {
                 identityBytes.add(-old.identityBytes);
@@ -67,7 +67,7 @@ public final class SessionRegistry {
     /** Takes a session out, if it is the one there. */
     public void remove(Session session) {
         if (sessions.remove(session.clientId(), session)) {
-            session.outbound().closeQuota();
+            session.outbound().capacity().close();
             identityBytes.add(-session.identityBytes);
             counted(session, -1);
         }

@@ -91,7 +91,7 @@ public final class SessionViews {
         LongAdder sent = new LongAdder();
         LongAdder received = new LongAdder();
         SessionViews views = new SessionViews(sessions, session -> {
-            session.outbound().updateQuota();
+            session.outbound().capacity().updateQuota();
             queued.add(session.outbound().queued());
             sent.add(session.outbound().inflight());
             received.add(session.unreleased().size());

@@ -1,0 +1,58 @@
+package org.rmqtt.core.session;
+
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.delivery.MessageTime;
+import org.rmqtt.core.plugin.Hooks;
+import org.rmqtt.core.routing.Share;
+
+/** The queue of an MQTT client follows the broker's settings and its tenant's quota. Confined to the session's loop. */
+final class ClientQueuePolicy implements QueuePolicy {
+    private final Session session;
+
+    ClientQueuePolicy(Session session) {
+        this.session = session;
+    }
+
+    @Override
+    public boolean wants(Message message, @Nullable Share share) {
+        return true;
+    }
+
+    @Override
+    public @Nullable Message shown(Message message) {
+        Message seen = session.shown(message);
+        if (seen == null) {
+            return null;
+        }
+        if (seen.properties().hasExpiry()) {
+            seen = MessageTime.toMachine(seen, session.context().env());
+        }
+        Hooks hooks = session.context().services().hooks();
+        return hooks.deliveryInterceptors().isEmpty() ? seen : hooks.interceptDelivery(session.localClient(), seen);
+    }
+
+    @Override
+    public boolean queuesQos0Offline() {
+        return session.context().services().registry().storesQos0();
+    }
+
+    @Override
+    public WhenFull whenFull() {
+        return session.context().services().registry().whenFull();
+    }
+
+    @Override
+    public double usage() {
+        // QoS 0 messages block no publisher
+        int messages = session.outbound().queue().acknowledgedSize();
+        QueueCapacity capacity = session.outbound().capacity();
+        return messages == 0 ? 0 : Math.max((double) messages / capacity.maxMessages(), capacity.quotaUsage());
+    }
+
+    @Override
+    public boolean redirectsWhenFull() {
+        return true;
+    }
+}

@@ -1,0 +1,133 @@
+package org.rmqtt.core.session;
+
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+
+/**
+ * How much one session may queue, and who learns that it is full. {@link Outbound} calls it only for messages that cannot be sent at once.
+ * Confined to the session's loop, unless a method says otherwise.
+ */
+final class QueueCapacity {
+    /** The limit of a session whose own is not known yet. */
+    private static final int DEFAULT_MAX_MESSAGES = 1000;
+
+    private final Session session;
+
+    /** Null outside the tenants. */
+    private final @Nullable QueueQuota quota;
+
+    /** Null until the session rejects publishers when it is full. */
+    private @Nullable QueueLimit limit;
+
+    /** Null until a message of a shared group has filled the queue. */
+    private volatile @Nullable SharedOverflow overflow;
+
+    private int maxMessages = DEFAULT_MAX_MESSAGES;
+
+    QueueCapacity(Session session) {
+        this.session = session;
+        this.quota = session.tenant() == null ? null : new QueueQuota(session, session.tenant());
+    }
+
+    private QueuePolicy policy() {
+        return session.outbound().queuePolicy();
+    }
+
+    int maxMessages() {
+        return maxMessages;
+    }
+
+    void setMaxMessages(int messages) {
+        maxMessages = messages;
+    }
+
+    boolean rejectsWhenFull() {
+        return policy().whenFull() == WhenFull.REJECT;
+    }
+
+    /** Whether shared groups should skip this session; any thread. */
+    boolean isFull() {
+        SharedOverflow current = overflow;
+        return current != null && current.isFull();
+    }
+
+    /** Whether the limits in bytes leave room for a message. */
+    boolean admits(Queued entry) {
+        return policy().admits(entry)
+                && (quota == null || (entry.qos() != QoS.AT_MOST_ONCE && rejectsWhenFull()) || quota.admits(entry));
+    }
+
+    /** A message has been added to the queue. */
+    void queued(Queued entry) {
+        updateQuota();
+        if (entry.share() != null && session.outbound().queued() >= maxMessages && policy().redirectsWhenFull()) {
+            overflow().markFull(entry.share().filter());
+        }
+    }
+
+    /** A message that is being routed could not be sent at once. If it has filled the queue, its publisher waits until all nodes know. */
+    void routed(Message message, boolean isStored) {
+        updateLimit();
+        if (limit != null && isStored) {
+            limit.delayPublisher(message);
+        }
+    }
+
+    /** Messages may have left the queue. */
+    void drained() {
+        SharedOverflow current = overflow;
+        if (current != null) {
+            current.drained();
+        }
+        updateQuota();
+        updateLimit();
+    }
+
+    /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
+    boolean redirect(Queued entry) {
+        // a recovering session has not applied its duplicate filter yet
+        return entry.share() != null
+                && policy().redirectsWhenFull()
+                && !session.residence().isRecovering()
+                && overflow().redirect(entry);
+    }
+
+    private SharedOverflow overflow() {
+        SharedOverflow current = overflow;
+        if (current == null) {
+            current = new SharedOverflow(session);
+            overflow = current;
+        }
+        return current;
+    }
+
+    private void updateLimit() {
+        if (limit == null && ((rejectsWhenFull() && policy().usage() > 0) || session.rejectsPublishers())) {
+            limit = new QueueLimit(session.outbound());
+        }
+        if (limit != null) {
+            limit.update();
+        }
+    }
+
+    /** Charges the present size of the queue to the session's tenant. */
+    void updateQuota() {
+        if (quota != null) {
+            quota.update();
+        }
+    }
+
+    /** See {@link QueueQuota#usage}. */
+    double quotaUsage() {
+        return quota == null ? 0 : quota.usage();
+    }
+
+    /** The session no longer counts for its tenant; any thread. */
+    void close() {
+        if (quota != null) {
+            quota.close();
+        }
+    }
+}

@@ -1,0 +1,62 @@
+package org.rmqtt.core.session;
+
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.feed.WhenFull;
+import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.routing.Share;
+
+/**
+ * How the queue of an MQTT client differs from that of a feed. It has two implementations, so that the JIT compiler inlines both. Confined to the
+ * session's loop.
+ */
+sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
+    /** Whether a routed message belongs in this queue. */
+    boolean wants(Message message, @Nullable Share share);
+
+    /** A message as the reader is to see it; null if it is withheld. */
+    @Nullable
+    Message shown(Message message);
+
+    /** Whether QoS 0 messages are queued while the reader is offline. */
+    boolean queuesQos0Offline();
+
+    /** What happens at the limit; null if that is not known on this node yet. */
+    @Nullable
+    WhenFull whenFull();
+
+    /** The backlog in relation to its nearest limit, apart from memory. It is 0 only if no queued message can block a publisher. */
+    double usage();
+
+    /** Whether the messages of a shared group go to other members when the queue is full. */
+    boolean redirectsWhenFull();
+
+    /** Whether the policy's own limits leave room for a message. */
+    default boolean admits(Queued entry) {
+        return true;
+    }
+
+    /** Whether the size of a recovered backlog counts, although it is an estimate after a failover. */
+    default boolean countsRecovered() {
+        return true;
+    }
+
+    /** Takes the messages from the head of the queue that do not go to the connection; returns whether the new head does. */
+    default boolean prepareHead() {
+        return true;
+    }
+
+    /** A message has been queued. The queue must not be changed in this call. */
+    default void queued(Message message) {}
+
+    /** A routed message has been added to a backlog. */
+    default void grown() {}
+
+    /** The full queue has pushed its oldest message out. */
+    default void pushedOut() {}
+
+    /** Messages have been dropped, for any reason. */
+    default void dropped(int count) {}
+
+    /** The reader has disconnected. */
+    default void detached() {}
+}
