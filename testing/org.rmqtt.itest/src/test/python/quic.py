@@ -185,6 +185,25 @@ async def vanishing():
         quic.transmit = lambda: None
 
 
+async def paused():
+    """A write reveals that a client has gone, although its data is still unread."""
+    async with dial() as (_, watcher):
+        await watcher.connect("w")
+        await watcher.subscribe("p/will", 0)
+        async with dial() as (quic, first):
+            await first.connect("p", flags=6, will=text("p/will") + text("gone"))
+            await first.subscribe("p/in", 0)
+            first.send(0x30, text("p/out") + bytes(50_000))
+            for _ in range(10):
+                await quic.ping()
+        await quic.wait_closed()
+        will = asyncio.create_task(watcher.expect(0x30, text("p/will") + b"gone"))
+        while not will.done():
+            watcher.send(0x30, text("p/in"))
+            await asyncio.wait([will], timeout=0.5)
+        await will
+
+
 async def edit():
     """The listener goes to the next argument's port; who is connected stays."""
     async with dial() as (_, first):

@@ -25,6 +25,12 @@ public interface ConnectionHandler {
     /** So many bytes of packets have come from the client, without what TLS and WebSocket add. */
     default void onReceived(int bytes) {}
 
+    /**
+     * A packet of this size has arrived in part, and the transport is about to reserve memory for its rest. If the handler pauses reading,
+     * nothing is reserved, and it is called again after it resumes.
+     */
+    default void onLargePacket(int size) {}
+
     /** So many bytes of packets have been handed to the socket, or to TLS and WebSocket above it. */
     default void onSent(int bytes) {}
 

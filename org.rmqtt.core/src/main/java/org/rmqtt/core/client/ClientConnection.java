@@ -83,7 +83,13 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     private LoopContext context;
     private State state = State.CONNECTING;
-    private int holds;
+    private final InboundFlow inbound = new InboundFlow(this);
+
+    /** It stays CONNECTED after that while held packets are processed. */
+    private boolean isTransportClosed;
+
+    /** A DISCONNECT has discarded the will, and may still wait for earlier packets. */
+    private boolean isWillDiscarded;
 
     /** The place in the list of {@link LoopConnections}, or -1. */
     int place = -1;
@@ -165,6 +171,14 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     ProposalWindow proposals() {
         return contexts.proposals();
+    }
+
+    HeldPacketBudget heldPacketBudget() {
+        return contexts.heldPacketBudget();
+    }
+
+    boolean isTransportClosed() {
+        return isTransportClosed;
     }
 
     ConnectLimits limits() {
@@ -261,14 +275,18 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         disconnect(reason, detail);
     }
 
-    /** Does not read for as long as the client is over its rates. */
+    /** Holds the client for as long as it exceeds its rates. */
     private void slowDown(long nowNanos) {
-        long nanos = throttle.waitNanos(nowNanos);
-        if (nanos > 0 && (holds & Hold.RATE.bit()) == 0) {
+        holdFor(Hold.BYTE_RATE, throttle.byteWaitNanos(nowNanos));
+        holdFor(Hold.PUBLISH_RATE, throttle.publishWaitNanos(nowNanos));
+    }
+
+    private void holdFor(Hold rate, long nanos) {
+        if (nanos > 0 && !inbound.has(rate)) {
             context.counters().add(Counter.THROTTLED);
             context.services().throttled().report(client, throttle.reason());
-            hold(Hold.RATE);
-            context.loop().schedule(() -> release(Hold.RATE), Math.max(nanos, LEAST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
+            hold(rate);
+            context.loop().schedule(() -> release(rate), Math.max(nanos, LEAST_PAUSE_NANOS), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -278,13 +296,16 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     public void onPacket(MqttPacket packet) {
         assert connection.loop().isInside();
         if (state == State.CONNECTED) {
-            onConnectedPacket(packet);
-            charge(Steps.PACKET, ThrottleReason.PACKET_FLOOD);
-            if (!connection.isWritable()) {
-                hold(Hold.UNWRITABLE);
-            }
+            inbound.onPacket(packet);
         } else if (state == State.CONNECTING) {
             connecting.onPacket(packet);
+        }
+    }
+
+    @Override
+    public void onLargePacket(int size) {
+        if (state == State.CONNECTED) {
+            inbound.onLargePacket(size);
         }
     }
 
@@ -299,10 +320,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
-    /** Continues with the packet for which reading is paused, in a later task or round; never if the connection closes first. */
+    /** Continues with the packet for which the client is held, in a later task or round; never if the connection closes first. */
     void whenInBudget(Runnable continuation) {
         context.loop().execute(() -> {
-            if ((holds & Hold.BUDGET.bit()) != 0) {
+            if (inbound.has(Hold.BUDGET)) {
                 unfinished = continuation;
             } else if (isOpen()) {
                 continuation.run();
@@ -319,26 +340,36 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         }
     }
 
-    /** Stops reading for a reason; it goes on when no reason is left. */
+    /** Makes the client's further requests wait until no reason is left. */
     void hold(Hold reason) {
         assert connection.loop().isInside();
         if (isOpen()) {
-            holds |= reason.bit();
-            connection.pauseReading();
+            inbound.hold(reason);
         }
     }
 
     void release(Hold reason) {
         assert connection.loop().isInside();
-        boolean held = (holds & reason.bit()) != 0;
-        holds &= ~reason.bit();
-        if (held && holds == 0 && isOpen()) {
-            resumedNanos = context().env().nanoTime();
-            connection.resumeReading();
-        }
+        inbound.release(reason);
     }
 
-    private void onConnectedPacket(MqttPacket packet) {
+    void resumeReading() {
+        resumedNanos = context.env().nanoTime();
+        connection.resumeReading();
+    }
+
+    /** A held packet may be as outdated after a pause of the process as one in the socket. */
+    void detectPause() {
+        contexts.connections(context.loop()).detectPause(context.env().nanoTime());
+    }
+
+    /** Handles a packet whose turn has come. */
+    void process(MqttPacket packet) {
+        dispatch(packet);
+        charge(Steps.PACKET, ThrottleReason.PACKET_FLOOD);
+    }
+
+    private void dispatch(MqttPacket packet) {
         if (packet instanceof Publish publish) {
             publishes.onPublish(publish);
             if (membership != null) {
@@ -394,7 +425,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     @Override
     public void onViolation(ReasonCode reason, String detail) {
-        violation(reason, detail);
+        if (state == State.CONNECTED) {
+            inbound.onLastPacket(() -> violation(reason, detail));
+        } else {
+            violation(reason, detail);
+        }
     }
 
     @Override
@@ -429,10 +464,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     public void onWritable() {
         assert connection.loop().isInside();
         if (state == State.CONNECTED) {
+            inbound.onWritable();
             session.outbound().drain();
-            if (connection.isWritable()) {
-                release(Hold.UNWRITABLE);
-            }
         }
     }
 
@@ -446,6 +479,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     @Override
     public void onClosed(Throwable cause) {
         assert connection.loop().isInside();
+        isTransportClosed = true;
         if (state == State.CONNECTED) {
             // a whole fleet may lose its connections at once
             context.delivery().paced().execute(client, () -> closed(cause));
@@ -455,13 +489,16 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     }
 
     private void closed(Throwable cause) {
+        if (state == State.CONNECTED) {
+            String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
+            inbound.onTransportClosed(
+                    cause != null, () -> leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why));
+            return;
+        }
         if (authorization != null) {
             authorization.close();
         }
-        if (state == State.CONNECTED) {
-            String why = cause == null ? "the client closed the connection" : "connection lost: " + cause.getMessage();
-            leave(true, sessionExpirySeconds, ReasonCode.UNSPECIFIED_ERROR, why);
-        } else if (state == State.CONNECTING) {
+        if (state == State.CONNECTING) {
             if (cause instanceof TimeoutException) {
                 context().counters().add(Counter.HANDSHAKE_TIMEOUT);
             }
@@ -475,7 +512,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     private void onDisconnect(Disconnect packet) {
         long expiry = packet.properties().number(Property.SESSION_EXPIRY_INTERVAL, sessionExpirySeconds);
         if (connectedWithoutExpiry && expiry != 0) {
-            violation(
+            onViolation(
                     ReasonCode.PROTOCOL_ERROR,
                     "DISCONNECT sets a Session Expiry Interval, but CONNECT set it to 0 [MQTT5-3.14.2-2]");
             return;
@@ -483,8 +520,13 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         boolean willIsOwed = packet.reason() != ReasonCode.SUCCESS;
         long capped = ConnectCheck.capped(
                 expiry, client.version(), client.connection().policy());
-        leave(willIsOwed, capped, packet.reason(), "the client disconnected");
-        connection.close(null);
+        isWillDiscarded = !willIsOwed;
+        // the client's next connection may take the session over while earlier packets are held
+        session.setLeaving(new Session.Leaving(capped, willIsOwed));
+        inbound.onLastPacket(() -> {
+            leave(willIsOwed, capped, packet.reason(), "the client disconnected");
+            connection.close(null);
+        });
     }
 
     /** The client broke the protocol: it is told, if its version can, and the connection is closed. */
@@ -494,6 +536,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
                 .addKeyValue(CLIENT_ID, name())
                 .log("Client {} at {} was disconnected: {} ({})", name(), remote(), detail, reason);
         if (state == State.CONNECTED) {
+            // a DISCONNECT behind the invalid packet does not count
+            isWillDiscarded = false;
             leave(true, sessionExpirySeconds, reason, detail);
             closeWith(reason, detail);
         } else if (state == State.CONNECTING) {
@@ -559,7 +603,7 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** A session that ends with its connection ends when the log says so: commands of it may be under way before this. */
     private void leave(boolean withWill, long expirySeconds, ReasonCode reason, String detail) {
-        boolean willIsOwed = withWill && !review.isWillDenied();
+        boolean willIsOwed = withWill && !isWillDiscarded && !review.isWillDenied();
         Session left = session;
         gone(reason, detail);
         left.detach(detail);
@@ -595,6 +639,10 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         memory().state().addConnection(-weight());
         state = State.CLOSED;
         account.cancel();
+        inbound.close();
+        if (isTransportClosed) {
+            authorization.close();
+        }
         contexts.connections(context.loop()).remove(this);
         subscribes.onClosed();
         context.clientEvents().disconnected(client, reason, detail);
@@ -669,10 +717,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         assert connection.loop().isInside();
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
-        } else {
+        } else if (!inbound.isPaused()) {
             session.outbound().inflightMessages().retry(nowNanos);
         }
         review.tick(nowMillis);
+        inbound.tick(keepAliveNanos);
     }
 
     /** When a short Keep Alive may be over. */
@@ -689,8 +738,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
 
     /** A client that is not read because of the broker is not late; one that does not read itself may be. */
     private boolean isLate(long nowNanos) {
-        boolean heldByBroker = (holds & ~Hold.UNWRITABLE.bit()) != 0
-                || throttle != null && -throttle.waitNanos(nowNanos) < keepAliveNanos;
+        boolean heldByBroker =
+                inbound.suspendsKeepAlive() || throttle != null && -throttle.byteWaitNanos(nowNanos) < keepAliveNanos;
         return !heldByBroker && keepAliveNanos > 0 && silentNanos(nowNanos) > keepAliveNanos;
     }
 

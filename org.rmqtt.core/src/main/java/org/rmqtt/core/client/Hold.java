@@ -1,8 +1,8 @@
 package org.rmqtt.core.client;
 
-/** Why a connection is not read. */
+/** Why the requests of a client wait. {@link InboundFlow} decides what each reason means for its other packets. */
 enum Hold {
-    /** Somebody has been asked about a packet and has not answered yet. */
+    /** A plug-in has not decided on a packet yet. */
     ANSWER,
     /** Plug-ins subscribe the client. */
     AUTO_SUBSCRIPTION,
@@ -12,9 +12,9 @@ enum Hold {
     CONGESTION,
     /** Other nodes have not accepted what the client sent. */
     ACKNOWLEDGEMENT,
-    /** The packet identifiers of what the client sent are not kept yet. */
+    /** The packet identifiers of what the client sent are not persisted yet. */
     COPIES,
-    /** There is no room to keep what the client sent. */
+    /** There is no space to store what the client sent. */
     STORAGE,
     /** A queue for what the client sent is full. */
     FULL_QUEUE,
@@ -24,12 +24,23 @@ enum Hold {
     BUDGET,
     /** A packet with many filters is being processed in slices. */
     FILTERS,
-    /** The client is over the rates of its listener. */
-    RATE,
-    /** The client does not read what it is sent. */
+    /** The client exceeds the publish rate of its listener or tenant. */
+    PUBLISH_RATE,
+    /** The client exceeds the byte rate of its listener. */
+    BYTE_RATE,
+    /** The client does not read the replies to its packets. */
     UNWRITABLE;
 
+    @SuppressWarnings("EnumOrdinal")
     int bit() {
         return 1 << ordinal();
+    }
+
+    static int bits(Hold... reasons) {
+        int bits = 0;
+        for (Hold reason : reasons) {
+            bits |= reason.bit();
+        }
+        return bits;
     }
 }

@@ -19,6 +19,7 @@ public final class LoopContexts implements ConnectionGate {
     private final AdmissionWatch admissions = new AdmissionWatch();
     private final LargeSessionPacer largeSessions = new LargeSessionPacer();
     private final ProposalWindow proposals;
+    private final HeldPacketBudget heldPacketBudget;
     private volatile IntPredicate busy = handshakes -> false;
 
     /** The connections in the order of their loops. */
@@ -27,6 +28,7 @@ public final class LoopContexts implements ConnectionGate {
         this.all = connections.stream().map(LoopConnections::context).toArray(LoopContext[]::new);
         this.connections = connections.toArray(LoopConnections[]::new);
         this.limits = limits;
+        this.heldPacketBudget = new HeldPacketBudget(all[0].env().maxHeapBytes());
         this.proposals = new ProposalWindow(all[0].env().batchLimit(ProposalWindow.CAPACITY));
     }
 
@@ -60,6 +62,10 @@ public final class LoopContexts implements ConnectionGate {
 
     ProposalWindow proposals() {
         return proposals;
+    }
+
+    HeldPacketBudget heldPacketBudget() {
+        return heldPacketBudget;
     }
 
     LargeSessionPacer largeSessions() {

@@ -8,7 +8,7 @@ import java.util.Deque;
  * is kept. Confined to the session's loop.
  */
 final class PublishOrder {
-    /** With so many that wait the client is not read. */
+    /** With so many that wait the client is held. */
     private static final int MOST = 1024;
 
     private final ClientConnection client;

@@ -13,8 +13,8 @@ import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.CommandReply;
 
 /**
- * Proposes the subscription changes of one connection in order, a bounded number at a time. While one has to wait, the connection is
- * not read, so a DISCONNECT does not overtake it. A change without effect gets no log entry. Confined to the session's loop.
+ * Proposes the subscription changes of one connection in order, a bounded number at a time. While one has to wait, the client is
+ * held, so a DISCONNECT does not overtake it. A change without effect gets no log entry. Confined to the session's loop.
  */
 final class SubscriptionPipeline {
     private static final int MAX_PENDING = 128;

@@ -53,10 +53,14 @@ final class Throttle {
         return rate == 0 ? until : nowNanos + Math.max(0, until - nowNanos) + amount * SECOND_NANOS / rate;
     }
 
-    /** How long it has to wait; if negative, at least for how long it has been free to send. */
-    long waitNanos(long nowNanos) {
-        long own = Math.max(publishesUntil - nowNanos, bytesUntil - nowNanos);
-        return Math.max(own, tenantUntil - nowNanos) - SECOND_NANOS;
+    /** How long its socket must not be read; if negative, at least for how long it has been free to send. */
+    long byteWaitNanos(long nowNanos) {
+        return bytesUntil - nowNanos - SECOND_NANOS;
+    }
+
+    /** How long its next PUBLISH has to wait, if positive. */
+    long publishWaitNanos(long nowNanos) {
+        return Math.max(publishesUntil - nowNanos, tenantUntil - nowNanos) - SECOND_NANOS;
     }
 
     /** Which limit causes the longest wait. */

@@ -37,6 +37,8 @@ public enum Counter {
     PUBLISH_DUPLICATE("client.publish.duplicate"),
     PROTOCOL_VIOLATION("client.protocol.violation"),
     KEEP_ALIVE_TIMEOUT("client.keepalive.timeout"),
+    BACKPRESSURE_DISCARDED("client.backpressure.discarded"),
+    BACKPRESSURE_DISCONNECTED("client.backpressure.disconnected"),
     BYTES_RECEIVED("bytes.received"),
     BYTES_SENT("bytes.sent"),
     SESSION_CREATED("session.created"),

@@ -93,7 +93,6 @@ public final class SessionWills implements WillPublisher {
     private boolean isDiscarded(Obligation will) {
         if (session.epoch() == will.epoch() && session.isOnline()) {
             session.disconnect("another connection uses the client id");
-            return false;
         }
         return session.hasDiscardedWill(will.epoch());
     }

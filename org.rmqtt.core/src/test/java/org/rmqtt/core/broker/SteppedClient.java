@@ -28,8 +28,8 @@ import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.packet.Subscribe;
 import org.rmqtt.api.packet.Will;
 
-/** A client of a {@link SteppedNode} with a clean session and QoS 0. Its socket has unlimited buffers. */
-final class SteppedClient implements Connection {
+/** A client of a {@link SteppedNode} with a clean session. Its socket has unlimited buffers. */
+public final class SteppedClient implements Connection {
     private static final InetSocketAddress ADDRESS = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
     private static final ConnectionInfo INFO = new ConnectionInfo(
             "tcp.test",
@@ -44,14 +44,17 @@ final class SteppedClient implements Connection {
                     ConnectionPolicy.DEFAULT.expiry()));
 
     /** Each as {@code topic=payload}. */
-    final List<String> messages = new ArrayList<>();
+    public final List<String> messages = new ArrayList<>();
 
     /** The other packets after the CONNACK. */
-    final List<MqttPacket> replies = new ArrayList<>();
+    public final List<MqttPacket> replies = new ArrayList<>();
 
     private final Queue<MqttPacket> unread = new ArrayDeque<>();
     private final SessionLoop loop;
-    private final ConnectionHandler handler;
+    public final ConnectionHandler handler;
+    private final SteppedNode node;
+    private long lastReadNanos;
+    private boolean isWritable = true;
     private boolean isPaused;
     private boolean isClosed;
 
@@ -60,14 +63,19 @@ final class SteppedClient implements Connection {
     }
 
     SteppedClient(SteppedNode node, String id, int loop, Will will) {
+        this(node, loop, new Connect(MqttVersion.V5, id, true, 0, null, null, will, PropertySet.NONE));
+    }
+
+    public SteppedClient(SteppedNode node, int loop, Connect connect) {
+        this.node = node;
         this.loop = node.all().get(loop);
         handler = node.broker.gate().open(this);
-        write(new Connect(MqttVersion.V5, id, true, 0, null, null, will, PropertySet.NONE));
+        write(connect);
         node.runUntil(() -> !replies.isEmpty());
         replies.clear();
     }
 
-    void write(MqttPacket packet) {
+    public void write(MqttPacket packet) {
         if (unread.isEmpty()) {
             loop.afterInput(this::read);
         }
@@ -89,8 +97,25 @@ final class SteppedClient implements Connection {
         return this;
     }
 
+    /** How many packets are still in its socket. */
+    public int unread() {
+        return unread.size();
+    }
+
+    public boolean isClosed() {
+        return isClosed;
+    }
+
+    public void setWritable(boolean writable) {
+        isWritable = writable;
+        if (writable) {
+            handler.onWritable();
+        }
+    }
+
     private void read() {
         while (!isPaused && !isClosed && !unread.isEmpty()) {
+            lastReadNanos = node.nanoTime();
             handler.onPacket(unread.remove());
         }
     }
@@ -128,7 +153,7 @@ final class SteppedClient implements Connection {
 
     @Override
     public boolean isWritable() {
-        return true;
+        return isWritable;
     }
 
     @Override
@@ -149,7 +174,7 @@ final class SteppedClient implements Connection {
 
     @Override
     public long lastReadNanos() {
-        return 0;
+        return lastReadNanos;
     }
 
     @Override

@@ -14,23 +14,32 @@ import org.rmqtt.core.loop.ManualLoop;
 import org.rmqtt.topic.tree.TopicTrees;
 
 /** A broker with a small work budget, whose two loops take their turns when the test says so. Its clock stands still. */
-final class SteppedNode implements SessionLoops, AutoCloseable {
+public final class SteppedNode implements SessionLoops, AutoCloseable {
     /** The steps of a round. */
-    static final int ROUND = 2048;
+    public static final int ROUND = 2048;
 
     private static final int MAX_TURNS = 100_000;
 
-    final Broker broker;
+    public final Broker broker;
 
     private final List<ManualLoop> loops = List.of(ManualLoop.queueing(0), ManualLoop.queueing(1));
     private ManualLoop current = loops.get(0);
     private final AtomicLong nanos = new AtomicLong();
 
     SteppedNode() {
+        this(Runtime.getRuntime().maxMemory());
+    }
+
+    public SteppedNode(long heapBytes) {
         SeededEnvironment env = new SeededEnvironment(1) {
             @Override
             public long nanoTime() {
                 return nanos.get();
+            }
+
+            @Override
+            public long maxHeapBytes() {
+                return heapBytes;
             }
 
             @Override
@@ -48,13 +57,17 @@ final class SteppedNode implements SessionLoops, AutoCloseable {
         current.runTasks();
     }
 
+    long nanoTime() {
+        return nanos.get();
+    }
+
     void turn() {
         turn(0);
         turn(1);
     }
 
     /** Moves the clock, and runs the timers with at most this delay. */
-    void elapse(long millis) {
+    public void elapse(long millis) {
         nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
         loops.forEach(loop -> loop.reach(millis));
     }
@@ -70,12 +83,12 @@ final class SteppedNode implements SessionLoops, AutoCloseable {
     }
 
     /** Runs until no loop has anything to do, and returns how many turns that took. */
-    int settle() {
+    public int settle() {
         return runUntil(() -> loops.stream().allMatch(loop -> loop.isIdle(1)));
     }
 
     /** Runs until a counter has reached a total, and returns its largest increase in one turn. */
-    int peakPerTurn(IntSupplier counter, int total) {
+    public int peakPerTurn(IntSupplier counter, int total) {
         int peak = 0;
         for (int turns = 0, before = 0; before < total; turns++) {
             assertThat(turns).as("turns").isLessThan(MAX_TURNS);

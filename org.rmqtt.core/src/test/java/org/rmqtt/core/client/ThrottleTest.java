@@ -22,7 +22,7 @@ class ThrottleTest {
                 throttle.read(10_000, now);
             }
             throttle.published(90, now);
-            now += Math.max(0, throttle.waitNanos(now));
+            now += Math.max(0, Math.max(throttle.byteWaitNanos(now), throttle.publishWaitNanos(now)));
         }
         assertThat(now / 1e9).isBetween(seconds - 0.11, seconds + 0.01);
     }

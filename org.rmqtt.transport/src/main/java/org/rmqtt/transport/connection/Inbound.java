@@ -187,6 +187,12 @@ final class Inbound {
         if (large == null) {
             large = new LargePacket(connection, this, PacketRoom.OF_PROCESS);
         }
+        if (!large.hasBegun()) {
+            connection.handler().onLargePacket(decoder.begunSize());
+            if (!isEager()) {
+                return;
+            }
+        }
         large.begin(decoder.begunSize(), input.buffer().readableBytes());
         if (large.waits()) {
             channel.config().setAutoRead(false);

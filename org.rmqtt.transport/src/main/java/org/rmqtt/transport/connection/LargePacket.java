@@ -22,6 +22,11 @@ final class LargePacket implements PacketRoom.Tenant {
         this.inbound = inbound;
     }
 
+    /** Whether it has room, or waits for it. */
+    boolean hasBegun() {
+        return claim != null;
+    }
+
     /** Whether the rest must not be read yet. */
     boolean waits() {
         return waits;

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.connection.Connection;
@@ -47,6 +48,9 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private static final Logger LOG = LoggerFactory.getLogger(NettyConnection.class);
     private static final AtomicLong IDS = new AtomicLong();
 
+    /** How long the packets of a client that has gone may still be read. */
+    private static final long DRAIN_SECONDS = 2;
+
     // lives as long as the connection
     private final long id = IDS.incrementAndGet();
     private final ConnectionInfo info;
@@ -68,6 +72,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private boolean isDirty;
     private boolean isUrgent;
     private boolean wasFull;
+    private boolean hasWriteFailed;
     private boolean isClosed;
     private Throwable closeCause;
     private boolean isTimedOut;
@@ -366,6 +371,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
             isDirty = false;
             output.flush();
             tellWritable();
+            if (inbound.isPaused() && !hasWriteFailed && output.hasFailed()) {
+                // after the client's close_notify, TLS fails a write without sending it, so no reset closes the channel
+                hasWriteFailed = true;
+                loop.schedule(channel::close, DRAIN_SECONDS, TimeUnit.SECONDS);
+            }
         }
     }
 

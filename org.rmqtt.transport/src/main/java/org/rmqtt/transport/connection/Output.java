@@ -122,6 +122,11 @@ final class Output {
         return lastWrite == null || lastWrite.isDone() ? null : lastWrite;
     }
 
+    /** Whether the last write has failed. */
+    boolean hasFailed() {
+        return lastWrite != null && lastWrite.cause() != null;
+    }
+
     /** Forgets what has not been written. */
     void release() {
         if (buffer != null) {

@@ -131,7 +131,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "max_bytes_per_second",
             description = "Maximum number of bytes per second received on one connection; 0 for no limit. The broker "
-                    + "stops reading from a connection while it exceeds the limit.")
+                    + "delays the packets that exceed the limit.")
     @Takes(value = Takes.Form.SIZE_OR_ZERO, from = "64", to = "4GB", change = NEW)
     String max__bytes__per__second() default "0";
 

@@ -27,12 +27,16 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
     /** The end of a connection throws away what is under way, so the client is given time to read the last packet. */
     private static final long LINGER_MILLIS = 500;
 
+    /** How long the packets of a client that has gone may still be read. */
+    private static final long DRAIN_SECONDS = 2;
+
     private final QuicChannel channel;
 
     private final QuicLink link;
     private final CompletableFuture<List<X509Certificate>> handshake = new CompletableFuture<>();
     private final Map<Integer, MqttStream> streams = new TreeMap<>();
     private int writingTo;
+    private boolean hasWriteFailed;
 
     /** The only stream that is read, or -1: the first one until CONNECT is there, then one that is amid a large packet. */
     private int reading;
@@ -177,10 +181,19 @@ final class QuicClient extends ChannelInboundHandlerAdapter {
                 link.written(size);
                 if (!done.isSuccess()) {
                     // the session sends it again on the next connection
-                    link.ended();
+                    onWriteFailed();
                 }
             });
         });
+    }
+
+    /** A link that is not read never reaches the end of its input, so it is closed like a TCP connection after a reset. */
+    private void onWriteFailed() {
+        if (!hasWriteFailed) {
+            hasWriteFailed = true;
+            link.ended();
+            channel.eventLoop().schedule(() -> link.close(), DRAIN_SECONDS, TimeUnit.SECONDS);
+        }
     }
 
     /** Ends the streams behind what was written, and then the connection. */

@@ -76,6 +76,7 @@ public final class QueueSimulation {
                 check.disorder(deadLetters).ifPresent(QueueSimulation::fail);
             }
             check.overlap().ifPresent(QueueSimulation::fail);
+            BackpressureCheck.violation(cluster, timeline).ifPresent(QueueSimulation::fail);
             audit();
         } catch (Scheduler.Failure e) {
             failure = e.getCause();

@@ -98,6 +98,7 @@ public final class Simulation {
             probe.stop();
             judge();
             probe.violation().ifPresent(Simulation::fail);
+            BackpressureCheck.violation(cluster, timeline).ifPresent(Simulation::fail);
             KeepAliveCheck.violation(
                             workload.clients(),
                             timeline,

@@ -51,8 +51,9 @@ class QuicIT {
                 .key("node.loops", "2")
                 .jvm("-Dio.netty.leakDetection.level=paranoid")
                 .key("listener.quic.mutual.cross_certificate", "true")
+                .key("listener.quic.narrow.max_bytes_per_second", "64")
                 .key("listener.quic.short.idle_timeout", "'4s'");
-        for (String name : List.of("plain", "mutual", "short", "edited", "revoking")) {
+        for (String name : List.of("plain", "mutual", "short", "edited", "revoking", "narrow")) {
             listener(setup, name, files);
         }
         listener(setup, "any", files)
@@ -79,6 +80,7 @@ class QuicIT {
         "session, plain",
         "streams, plain",
         "bulk, plain",
+        "paused, narrow",
         "migration, plain",
         "certificates, mutual",
         "edit, edited",

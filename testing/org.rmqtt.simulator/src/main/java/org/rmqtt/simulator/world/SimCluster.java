@@ -1,6 +1,7 @@
 package org.rmqtt.simulator.world;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -24,6 +25,7 @@ public final class SimCluster {
             "simulated/.*(damaged|truncated|lacks a segment|lost its header)|(storage|it) is damaged|Lost \\d+ retained"
                     + "|only in the previous storage");
 
+    private final List<UnreadInput> unreadInputs = new ArrayList<>();
     private final Scheduler scheduler;
     private final Settings settings;
     private final SimNetwork network;
@@ -221,6 +223,11 @@ public final class SimCluster {
                 action.accept(outside, inside);
             });
         }
+    }
+
+    /** What brokers have left in the sockets of their clients for long. */
+    public List<UnreadInput> unreadInputs() {
+        return unreadInputs;
     }
 
     long nextConnectionId() {

@@ -4,6 +4,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import org.rmqtt.api.connection.Connection;
@@ -17,15 +19,20 @@ import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.packet.ConnAck;
+import org.rmqtt.api.packet.Disconnect;
 import org.rmqtt.api.packet.MqttPacket;
 import org.rmqtt.api.packet.Publish;
+import org.rmqtt.api.packet.Subscribe;
+import org.rmqtt.api.packet.Unsubscribe;
+import org.rmqtt.core.client.HeldPacketObserver;
 import org.rmqtt.simulator.kernel.SimLoop;
 import org.rmqtt.simulator.kernel.SimProcess;
 
 /** A client's connection, as the core sees it. It carries packets, not bytes. */
-final class SimConnection implements Connection {
+final class SimConnection implements Connection, HeldPacketObserver {
 
     private final ConnectionInfo info;
+    private final SimCluster cluster;
     private final SimClient client;
     private final SimProcess process;
     private final long id;
@@ -35,11 +42,19 @@ final class SimConnection implements Connection {
     /** Packets that have arrived; an empty one is the end of the stream. */
     private final Queue<Optional<Incoming>> unread = new ArrayDeque<>();
 
+    /** A packet that the broker has held counts as read again when it is processed. */
+    private final IdentityHashMap<MqttPacket, Runnable> delivered = new IdentityHashMap<>();
+
+    private Runnable onDisconnected = () -> {};
     private SimLoop loop;
     private ConnectionHandler handler;
     private long lastReadNanos;
     private boolean isPaused;
     private boolean isMoving;
+
+    /** From the CONNACK until the DISCONNECT. */
+    private boolean isEstablished;
+
     private boolean isClosed;
     private Runnable onAnswered = () -> {};
     private Runnable onEnded = () -> {};
@@ -49,6 +64,7 @@ final class SimConnection implements Connection {
     SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
         this.info = listener(client.maxQueued());
         this.lastReadNanos = process.nanoTime();
+        this.cluster = cluster;
         this.client = client;
         this.process = process;
         this.loop = loop;
@@ -114,8 +130,27 @@ final class SimConnection implements Connection {
     private void arrive(Optional<Incoming> packet) {
         toBroker.send(() -> {
             unread.add(packet);
+            watch(packet.map(Incoming::packet));
             loop.input(this::read);
         });
+    }
+
+    /** Reports input that must count during backpressure, if the socket stays paused. */
+    private void watch(Optional<MqttPacket> input) {
+        MqttPacket packet = input.orElse(null);
+        boolean isRequest = packet instanceof Publish || packet instanceof Subscribe || packet instanceof Unsubscribe;
+        if (isPaused && isEstablished && !isRequest && isWritable()) {
+            long from = cluster.scheduler().millis();
+            long readNanos = lastReadNanos;
+            String what = Objects.toString(packet, "the close");
+            cluster.scheduler().afterMillis(UnreadInput.PERIOD_MILLIS, () -> {
+                if (lastReadNanos == readNanos && !isClosed && process.isRunning() && isWritable()) {
+                    cluster.unreadInputs()
+                            .add(new UnreadInput(
+                                    client.id(), what, from, cluster.scheduler().millis()));
+                }
+            });
+        }
     }
 
     private void read() {
@@ -127,14 +162,35 @@ final class SimConnection implements Connection {
             }
             Optional<Incoming> next = unread.remove();
             if (next.isPresent()) {
-                next.get().whenRead().run();
-                handler.onPacket(next.get().packet());
+                deliver(next.get());
             } else {
                 isClosed = true;
                 onEnded.run();
                 handler.onClosed(null);
             }
         }
+    }
+
+    private void deliver(Incoming incoming) {
+        if (incoming.packet() instanceof Disconnect) {
+            // it may wait for held packets, and is only proposed when the broker closes the connection
+            onDisconnected = incoming.whenRead();
+            isEstablished = false;
+        } else {
+            incoming.whenRead().run();
+            delivered.put(incoming.packet(), incoming.whenRead());
+        }
+        handler.onPacket(incoming.packet());
+    }
+
+    @Override
+    public void onDequeued(MqttPacket packet) {
+        Objects.requireNonNull(delivered.remove(packet)).run();
+    }
+
+    @Override
+    public void onDetached() {
+        onEnded.run();
     }
 
     void brokerDied(boolean isNoticed) {
@@ -172,6 +228,7 @@ final class SimConnection implements Connection {
         assert loop.isInside();
         if (!isClosed) {
             if (packet instanceof ConnAck) {
+                isEstablished = true;
                 onAnswered.run();
             }
             toClient.send(() -> client.onPacket(this, packet));
@@ -226,6 +283,7 @@ final class SimConnection implements Connection {
     public void close(MqttPacket last) {
         if (!isClosed) {
             Optional.ofNullable(last).ifPresent(this::send);
+            onDisconnected.run();
             isClosed = true;
             onEnded.run();
             toClient.send(() -> client.onClosed(this));

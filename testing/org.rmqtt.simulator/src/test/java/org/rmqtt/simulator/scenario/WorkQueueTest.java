@@ -305,6 +305,43 @@ class WorkQueueTest extends ClusterScenario {
     }
 
     @Test
+    void anMqtt3WorkerThatPublishesToItsFullQueueDrainsIt() {
+        start(3, properties("max_messages", 40));
+        publish("q/a", 0, 60);
+        SimClient worker = clean("worker", otherNode());
+        worker.acknowledgeManually(job -> {
+            if (worker.publications().isEmpty()) {
+                worker.publish("q/b", "follow-up", QoS.AT_LEAST_ONCE);
+            }
+            acknowledge(worker, job);
+        });
+        worker.subscribe(QUEUE, QoS.AT_LEAST_ONCE);
+
+        until("the follow-up job arrives", () -> worker.hasReceived("follow-up"));
+        assertThat(worker.received())
+                .hasSize(publisher.acknowledged().size() + 1)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aPausedPublisherThatDisconnectsAndMovesToAnotherNodeLeavesNoWill() {
+        start(3, properties("max_messages", 3));
+        publish("q/a", 0, 4);
+        subscribe(publisher, "will/#", QoS.AT_LEAST_ONCE);
+        SimClient device = new SimClient(cluster, "device", false).withWill(QoS.AT_LEAST_ONCE);
+        connect(device, 1);
+        device.publish("q/a", "held", QoS.AT_LEAST_ONCE);
+        device.disconnect();
+        cluster.scheduler().runFor(200);
+        connect(device, 2);
+        settle();
+        assertThat(publisher.received()).isEmpty();
+
+        device.close();
+        expect(publisher, device.willText(1));
+    }
+
+    @Test
     void aFullQueueRejectsAfterARestartWithoutThePlugin() {
         start(1, properties("max_messages", 2));
         publish("q/a", 0, 2);
