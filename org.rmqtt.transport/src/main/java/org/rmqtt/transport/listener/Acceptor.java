@@ -2,6 +2,7 @@ package org.rmqtt.transport.listener;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
@@ -24,12 +25,16 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
 
     private final Listener listener;
     private final List<SessionLoop> loops;
+    private final DescriptorBudget descriptors;
+    private final ChannelFutureListener releaseDescriptor;
     private int next;
     private long lastWarning = System.nanoTime() - WARN_NANOS;
 
-    Acceptor(Listener listener, List<SessionLoop> loops) {
+    Acceptor(Listener listener, List<SessionLoop> loops, DescriptorBudget descriptors) {
         this.listener = listener;
         this.loops = loops;
+        this.descriptors = descriptors;
+        this.releaseDescriptor = closed -> descriptors.release();
     }
 
     @Override
@@ -40,14 +45,22 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
     void accept(Channel channel) {
         Listener.Terms terms = listener.terms();
         ListenerSettings settings = terms.settings();
-        if (!listener.admission().admit(settings.limits().maxConnections())) {
-            channel.unsafe().closeForcibly();
-            warn(settings);
+        Admission admission = listener.admission();
+        long now = System.nanoTime();
+        if (!descriptors.tryAcquire(now, () -> admission.halfOpen().evictStalled(now))) {
+            admission.turnedAway();
+            refuse(channel, descriptors.refusal());
             return;
         }
+        if (!admission.admit(settings.limits().maxConnections())) {
+            descriptors.release();
+            refuse(channel, "max_connections " + settings.limits().maxConnections() + " is reached");
+            return;
+        }
+        channel.closeFuture().addListener(releaseDescriptor);
         SessionLoop loop = nextLoop(settings.limits().workers());
         configure(channel, settings.socket());
-        Child child = new Child(channel, listener.admission(), settings.limits().handshakeTimeout());
+        Child child = new Child(channel, admission, settings.limits().handshakeTimeout());
         channel.pipeline().addLast(new ChildPipeline(listener, terms, loop, child));
         loop.unwrap(EventLoop.class).register(channel);
     }
@@ -69,15 +82,12 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private void warn(ListenerSettings settings) {
+    private void refuse(Channel channel, String reason) {
+        channel.unsafe().closeForcibly();
         long now = System.nanoTime();
         if (now - lastWarning >= WARN_NANOS) {
             lastWarning = now;
-            LOG.warn(
-                    "Listener {}: max_connections {} is reached; {} connections refused so far",
-                    settings.name(),
-                    settings.limits().maxConnections(),
-                    listener.refused());
+            LOG.warn("Listener {}: {}; {} connections refused so far", listener.name(), reason, listener.refused());
         }
     }
 

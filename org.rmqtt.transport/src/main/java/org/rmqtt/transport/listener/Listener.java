@@ -272,7 +272,7 @@ final class Listener implements ListenerInfo {
         if (socket.reusePort() && !channel.config().setOption(UnixChannelOption.SO_REUSEPORT, true)) {
             LOG.warn("Listener {}: reuseport has no effect with {}", wanted.name(), loops.mechanism());
         }
-        channel.pipeline().addLast(new Acceptor(this, loops.all()));
+        channel.pipeline().addLast(new Acceptor(this, loops.all(), DescriptorBudget.OF_PROCESS));
         return channel;
     }
 
@@ -297,7 +297,8 @@ final class Listener implements ListenerInfo {
                         channel,
                         socket.idleTimeout(),
                         () -> terms.certificates(),
-                        new Acceptor(this, loops.all())::accept));
+                        // QUIC connections share this socket
+                        new Acceptor(this, loops.all(), DescriptorBudget.unlimited())::accept));
         channel.closeFuture().addListener(closed -> quic.remove(channel));
         return channel;
     }

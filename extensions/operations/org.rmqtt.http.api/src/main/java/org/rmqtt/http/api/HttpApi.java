@@ -117,6 +117,7 @@ import org.rmqtt.http.api.watch.Finding;
 import org.rmqtt.http.api.watch.HealthChecks;
 import org.rmqtt.http.api.watch.NodeWatch;
 import org.rmqtt.http.api.watch.PeerWatch;
+import org.rmqtt.http.api.watch.ProcessWatch;
 import org.rmqtt.http.api.watch.QueueWatch;
 import org.rmqtt.http.api.watch.Traces;
 import org.slf4j.Logger;
@@ -315,6 +316,7 @@ public final class HttpApi implements ConfigurationListener {
         NodeWatch node = new NodeWatch(runtime, health, registry, listeners, () -> bridges, data);
         PeerWatch peers = new PeerWatch(queries, tokens);
         ConnectionLimitWatch limits = new ConnectionLimitWatch();
+        ProcessWatch process = new ProcessWatch();
         QueueWatch backlogs = new QueueWatch();
         DropWatch drops = new DropWatch(
                 System.currentTimeMillis(),
@@ -324,6 +326,7 @@ public final class HttpApi implements ConfigurationListener {
             List<Finding> found = new ArrayList<>(peers.look());
             found.addAll(node.look());
             found.addAll(limits.check(listeners, System.nanoTime()));
+            found.addAll(process.check(System.nanoTime()));
             found.addAll(backlogs.check(queues.views(), System.nanoTime()));
             alarmSources.forEach(source -> source.conditions().forEach(each -> found.add(Finding.of(each))));
             drops.look(System.currentTimeMillis(), runtime.counters()).ifPresent(found::add);

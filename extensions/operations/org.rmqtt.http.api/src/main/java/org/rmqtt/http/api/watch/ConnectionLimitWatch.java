@@ -23,11 +23,12 @@ public final class ConnectionLimitWatch {
         samples.keySet().retainAll(listeners.stream().map(ListenerInfo::name).toList());
         return listeners.stream()
                 .filter(listener -> isFull(listener.name(), listener.accepted(), listener.refused(), nowNanos))
-                .map(listener -> new Finding(
-                        "listeners",
-                        listener.name(),
-                        "listener " + listener.name()
-                                + " has refused all new connections for 10 s: max_connections is reached"))
+                .map(
+                        listener -> new Finding(
+                                "listeners",
+                                listener.name(),
+                                "listener " + listener.name()
+                                        + " has refused all new connections for 10 s: max_connections or the file descriptor limit is reached"))
                 .toList();
     }
 
