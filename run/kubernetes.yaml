@@ -124,8 +124,6 @@ spec:
               exec /opt/rmqtt/bin/rmqttd -f /var/lib/rmqtt/config/rmqtt.toml \
                 --id $((${HOSTNAME##*-} + 1)) --data-dir /var/lib/rmqtt/data --plugins-dir /var/lib/rmqtt/plugins
           env:
-            - name: RMQTT_JAVA_OPTS
-              value: -XX:MaxRAMPercentage=70
             - name: API_TOKEN
               valueFrom: {secretKeyRef: {name: rmqtt, key: api-token}}
             - name: NODE_SECRET

@@ -36,7 +36,8 @@ config: ""
 # Further plug-ins to start, each with the content of its file, as in rmqtt-sys-topic: 'publish_interval = "10s"'.
 plugins: {}
 env: []
-javaOptions: -XX:MaxRAMPercentage=70
+# Further JVM options. The heap and direct memory are sized from resources.limits.memory.
+javaOptions: ""
 
 service:
   type: ClusterIP

@@ -73,6 +73,28 @@ class ServerIT {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "-XX:MaxRAM=2g, 1237, 309, false",
+        "-XX:MaxRAM=512m, 213, 64, false",
+        "-XX:MaxRAM=2g -XX:MaxRAMPercentage=75, 1536, 160, false",
+        "-XX:MaxRAM=2g -Xms1500m -XX:MaxDirectMemorySize=100m, 1500, 100, false",
+        "-XX:MaxRAM=2g -Xmx2g, 2048, 64, true"
+    })
+    void theScriptDividesAMemoryLimit(String options, long heap, long direct, boolean warns) throws Exception {
+        try (BrokerProcess version = withArchive()
+                .environment("JDK_JAVA_OPTIONS", options)
+                .environment("RMQTT_JAVA_OPTS", "-XX:+PrintCommandLineFlags")
+                .arguments("--version")
+                .launch()) {
+            assertThat(version.awaitLine(line -> line.contains("-XX:MaxHeapSize=")))
+                    .contains("-XX:MaxHeapSize=" + (heap << 20), "-XX:MaxDirectMemorySize=" + (direct << 20));
+            assertThat(version.awaitExit()).isZero();
+            assertThat(version.output().contains("the system may kill the broker"))
+                    .isEqualTo(warns);
+        }
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"-agentlib:jdwp=transport=dt_socket,server=y,suspend=n,address=127.0.0.1:0", "-Xshare:off"})
     void theScriptStartsAJvmThatCannotWriteAClassArchive(String option) throws Exception {
         try (BrokerProcess broker =

@@ -180,7 +180,7 @@ final class Brokers {
                 "RMQTT_MACHINE",
                 isSmall ? "small" : "",
                 "RMQTT_JAVA_OPTS",
-                isSmall ? "-XX:MaxRAM=1g" : String.join(" ", heap)));
+                isSmall ? "-XX:MaxRAM=1g -XX:MaxRAMPercentage=25" : String.join(" ", heap)));
         if (name.endsWith("-512m")) {
             environment.put("RMQTT_JAVA_OPTS", "-Xmx512m");
         }
