@@ -163,7 +163,8 @@ public final class Mapping {
         return message.withPayload(
                         value instanceof byte[] bytes
                                 ? bytes
-                                : (value == null ? "null" : Values.text(value)).getBytes(UTF_8))
+                                : (value == null || value instanceof Number ? Values.json(value) : Values.text(value))
+                                        .getBytes(UTF_8))
                 .withProperties(new MessageProperties(
                         false,
                         had.expirySeconds(),

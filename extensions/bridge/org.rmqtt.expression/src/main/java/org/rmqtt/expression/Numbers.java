@@ -17,6 +17,7 @@ final class Numbers {
     /** A double holds any decimal number of this many digits. */
     private static final int SAFE_DIGITS = 15;
 
+    private static final double MIN_PLAIN = 1e-6;
     private static final double MAX_PLAIN = 1e21;
 
     /**
@@ -24,6 +25,12 @@ final class Numbers {
      * class, and passes a value on in the same box until it computes a new one. An entry lives as long as its parsed payload.
      */
     private static final Map<Object, String> DIGITS = new MapMaker().weakKeys().makeMap();
+
+    /** The same for decimals that {@link #text} would shorten, such as 5.0 and 21.50. */
+    private static final Map<Object, String> SPELLINGS =
+            new MapMaker().weakKeys().makeMap();
+
+    private static final Pattern JSON_DECIMAL = Pattern.compile("-?(0|[1-9]\\d*)\\.\\d+");
 
     private Numbers() {}
 
@@ -37,7 +44,22 @@ final class Numbers {
                 DIGITS.put(box, exact.toString());
             }
         }
+        if ((source.endsWith("0") || Math.abs(value) < MIN_PLAIN || Math.abs(value) >= MAX_PLAIN)
+                && source.indexOf('.') > 0
+                && JSON_DECIMAL.matcher(source).matches()) {
+            SPELLINGS.put(box, source);
+        }
         return box;
+    }
+
+    /** How a number was written in the payload, unless its double is formatted the same way. */
+    static Optional<String> spelling(Object number) {
+        return Optional.ofNullable(SPELLINGS.get(number)).or(() -> digits(number));
+    }
+
+    /** Like {@link #text}, with the trailing zeros that the device sent. */
+    static String verbatim(Double number) {
+        return spelling(number).orElseGet(() -> format(number));
     }
 
     /** The digits that a number had in the payload, if its double has fewer. */
@@ -56,7 +78,7 @@ final class Numbers {
             return Long.toString((long) value);
         }
         String text = Double.toString(value);
-        return text.indexOf('E') >= 0 && magnitude >= 1e-6 && magnitude < MAX_PLAIN
+        return text.indexOf('E') >= 0 && magnitude >= MIN_PLAIN && magnitude < MAX_PLAIN
                 ? new BigDecimal(text).stripTrailingZeros().toPlainString()
                 : text;
     }

@@ -52,7 +52,7 @@ final class Overrides {
         add(
                 cel,
                 "string",
-                CelFunctionBinding.from("double_to_string", Double.class, Numbers::text),
+                CelFunctionBinding.from("double_to_string", Double.class, Numbers::verbatim),
                 identity("string_to_string", String.class));
         add(
                 cel,
@@ -119,7 +119,7 @@ final class Overrides {
             }
             String verb = clause.group(2);
             Object value = values.get(index);
-            Optional<String> digits = Numbers.digits(value);
+            Optional<String> digits = verb.equals("s") ? Numbers.spelling(value) : Numbers.digits(value);
             if ("sd".contains(verb) && digits.isPresent()) {
                 values.set(index, digits.get());
                 clause.appendReplacement(adapted, "%s");

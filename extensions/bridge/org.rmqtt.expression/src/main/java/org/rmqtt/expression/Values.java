@@ -99,6 +99,8 @@ public final class Values {
         if (value instanceof String || value instanceof byte[] || value instanceof Instant) {
             JsonStringEncoder.getInstance().quoteAsString(text(value), out.append('"'));
             out.append('"');
+        } else if (value instanceof Double number) {
+            out.append(Numbers.verbatim(number));
         } else {
             out.append(value == null ? "null" : text(value));
         }

@@ -48,6 +48,15 @@ class NumbersTest {
     }
 
     @ParameterizedTest
+    @ValueSource(strings = {"5.0", "21.50", "-0.00", "100.0", "0.0000001", "1.000000000000000000", "12345678.0"})
+    void aDecimalKeepsItsZeros(String number) {
+        String payload = "{\"n\":" + number + "}";
+        assertThat(evaluate("string(payload.n)", payload)).isEqualTo(number);
+        assertThat(evaluate("'%s'.format([payload.n])", payload)).isEqualTo(number);
+        assertThat(evaluate("{'n': payload.n}", payload)).isEqualTo(payload);
+    }
+
+    @ParameterizedTest
     @CsvSource(
             delimiter = ';',
             quoteCharacter = '`',
@@ -66,7 +75,10 @@ class NumbersTest {
         '%X %.1f'.format([payload, payload]); 255; FF 255.0
         payload.v[payload.i]; {"v": [4, 5], "i": 1}; 5
         time(payload); 1700000000.123456789; 2023-11-14T22:13:20.123456789Z
-        payload; [007, .5, 5., +1, -0.0]; [7,0.5,5,1,0]
+        payload; [007, .5, 5., +1, -0.0]; [7,0.5,5,1,-0.0]
+        payload; [05.0, .50, +1.0]; [5.0,0.5,1.0]
+        [string(payload), string(payload + 0), '%d'.format([payload])]; 5.0; ["5.0","5","5"]
+        payload; 5.0; 5
         payload; {"t":21.5,"h":nan,"s":"a\\", nan"}; {"t":21.5,"h":null,"s":"a\\", nan"}
         payload; [NAN, -nan, -nan(ind), ovf,inf, NaN]; [null,null,null,null,null,null]
         payload.map(x, x > 0); [inf, -inf, +INF, -Infinity, nan]; [true,false,true,false,false]
