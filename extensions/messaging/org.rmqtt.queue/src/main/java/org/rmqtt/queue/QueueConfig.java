@@ -32,7 +32,7 @@ import org.rmqtt.api.tenant.Tenant;
                             @Takes(
                                     pattern = "[A-Za-z0-9_][A-Za-z0-9_.-]{0,63}",
                                     expected = "1 to 64 letters, digits, _, . or -, not beginning with . or -"),
-                    description = "Consumers subscribe to `$queue/NAME`."),
+                    description = "Consumers subscribe to `$share/$queue:NAME/#`."),
             @MoreKeys.Key(
                     name = "topic_filter",
                     required = true,

@@ -13,7 +13,7 @@ import org.rmqtt.api.tenant.Tenant;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Turns subscriptions to {@code $queue/NAME} into memberships of the queue's shared group. Thread-safe. */
+/** Turns subscriptions to {@code $share/$queue:NAME/#} and {@code $queue/NAME} into memberships of the queue's shared group. Thread-safe. */
 final class Subscriptions {
     private static final Logger LOG = LoggerFactory.getLogger(Subscriptions.class);
 
@@ -36,11 +36,34 @@ final class Subscriptions {
 
     /** Any filter of a client, as the core is to treat it. */
     String rewrite(ClientInfo client, String filter) {
-        if (!filter.startsWith(QueueDefinition.PREFIX)) {
+        if (filter.startsWith(QueueDefinition.PREFIX)) {
+            return orInvalid(find(tenantOf(client), filter), client, filter);
+        }
+        int slash = filter.startsWith(GROUP) ? filter.indexOf('/', GROUP.length()) : -1;
+        if (slash < 0) {
             return filter;
         }
+        String topics = filter.substring(slash + 1);
         Optional<QueueDefinition> queue =
-                find(Optional.ofNullable(client.grant().attributes().get(Tenant.ATTRIBUTE)), filter);
+                find(tenantOf(client), QueueDefinition.PREFIX + filter.substring(GROUP.length(), slash));
+        if (queue.isEmpty() && !topics.equals("#")) {
+            // the stored form of a subscription, which waits for its queue
+            return filter;
+        }
+        return orInvalid(queue.filter(found -> matchesAll(topics, found)), client, filter);
+    }
+
+    /** Client libraries acknowledge and discard a message whose topic does not match the filter of their callback. */
+    private static boolean matchesAll(String topics, QueueDefinition queue) {
+        return topics.equals(queue.topicFilter())
+                || (topics.equals("#") && !queue.topicFilter().startsWith("$"));
+    }
+
+    private static Optional<String> tenantOf(ClientInfo client) {
+        return Optional.ofNullable(client.grant().attributes().get(Tenant.ATTRIBUTE));
+    }
+
+    private String orInvalid(Optional<QueueDefinition> queue, ClientInfo client, String filter) {
         long now = host.clock().getAsLong();
         if (queue.isEmpty() && Math.abs(now - loggedMillis.get()) >= LOG_INTERVAL_MILLIS) {
             loggedMillis.set(now);

@@ -207,6 +207,14 @@ class QueueIT {
         try (Peer client = connect(5, "wrong")) {
             assertThat(client.subscribe(Props.none(), 1, "$queue/none", "$queue/orders/#", "$queue/", "$queue/plant"))
                     .containsOnly(FILTER_INVALID);
+            assertThat(client.subscribe(
+                            Props.none(),
+                            1,
+                            "$share/$queue:none/#",
+                            "$share/$queue:orders/shop/7/order",
+                            "$share/$queue:plant/#"))
+                    .containsOnly(FILTER_INVALID);
+            assertThat(client.subscribe("$share/$queue:secrets/#", 1)).isEqualTo(NOT_AUTHORIZED);
             assertThat(client.subscribe("$queue/orders", 0)).isEqualTo(0x83);
             assertThat(client.subscribe(Props.none(), 1, "$queue/secrets", "$share/$queue:secrets/secret/#"))
                     .containsOnly(NOT_AUTHORIZED);
@@ -235,7 +243,7 @@ class QueueIT {
     @Test
     void aConsumerFollowsItsQueueToAnotherFilter() throws IOException {
         try (Peer worker = connect(5, "follower")) {
-            worker.subscribe("$queue/moved", 1);
+            worker.subscribe("$share/$queue:moved/#", 1);
             broker.secure(PLUGIN, QUEUES.replace("\"before\"", "\"after\""));
             new Api(broker)
                     .await(
@@ -246,6 +254,7 @@ class QueueIT {
             publish("after", "moved");
 
             assertThat(worker.take().text()).isEqualTo("moved");
+            assertThat(worker.unsubscribe("$share/$queue:moved/#")).containsExactly(0);
         }
     }
 
@@ -261,11 +270,17 @@ class QueueIT {
             assertThat(early.take().text()).isEqualTo("stopped");
             early.disconnect();
 
-            call("unload");
-            late.subscribe("$queue/lifecycle", 1);
-            publish("life/2", "subscribed while stopped");
-            call("load");
-            assertThat(late.take().text()).isEqualTo("subscribed while stopped");
+            for (String filter : List.of("$queue/lifecycle", "$share/$queue:lifecycle/life/#")) {
+                call("unload");
+                assertThat(late.subscribe("$share/$queue:lifecycle/#", 1))
+                        .as("without the plug-in, the rules see #")
+                        .isEqualTo(NOT_AUTHORIZED);
+                assertThat(late.subscribe(filter, 1)).isOne();
+                publish("life/2", "subscribed while stopped");
+                call("load");
+                assertThat(late.take().text()).isEqualTo("subscribed while stopped");
+                assertThat(late.unsubscribe(filter)).containsExactly(0);
+            }
             new Api(broker).await("/clients", all -> !all.text().contains("early"));
         }
         int from = broker.mark();

@@ -134,7 +134,7 @@ final class QueueSteps {
         awaitLetters(stage);
 
         try (Peer client = stage.anyNode().login(Peer.of(5, "checker"), "globex")) {
-            assertThat(client.subscribe("$queue/strict", 1)).isOne();
+            assertThat(client.subscribe("$share/$queue:strict/#", 1)).isOne();
             stage.anyNode().call("PUT", STRICT + "/dead-letters/retry", null);
             for (Set<String> missing = new HashSet<>(payloads); !missing.isEmpty(); ) {
                 missing.remove(client.take().text());
