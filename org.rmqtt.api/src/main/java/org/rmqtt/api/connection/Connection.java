@@ -60,6 +60,11 @@ public interface Connection {
     /** How many bytes wait to be written to the socket. */
     long pendingBytes();
 
+    /** How much of what was sent has reached the client. It may cost a system call. */
+    default SendProgress sendProgress() {
+        return SendProgress.UNKNOWN;
+    }
+
     /** Stops {@link ConnectionHandler#onPacket} from now on; the socket is no longer read. */
     void pauseReading();
 

@@ -104,7 +104,7 @@ public record ConnectionPolicy(Access access, KeepAlive keepAlive, Delivery deli
      * @param maxQueueMessages messages that wait behind them
      * @param rateBurst messages per period that leave the queue; 0 for no limit
      * @param ratePeriod the period
-     * @param retryInterval after this time an MQTT 3 message is sent again with DUP; zero for never
+     * @param retryInterval after this time without progress an MQTT 3 message is sent again with DUP; zero for never
      */
     public record Delivery(
             int maxInflight, int maxQueueMessages, int rateBurst, Duration ratePeriod, Duration retryInterval) {}

@@ -29,6 +29,16 @@ public interface QueueConsumer {
         UNSENT
     }
 
+    /** Where a delivery was when it timed out, which tells whether the message may be the cause. */
+    enum Timeout {
+        /** The client has acknowledged a later message, but not this one. */
+        PASSED_OVER,
+        /** The client is silent, and this message is the next one for it to acknowledge. */
+        OLDEST,
+        /** The message is behind an unacknowledged one, or has not reached the client. */
+        WAITING
+    }
+
     /** One message for the client. The methods are called on the client's loop, and must be quick. */
     @ConsumerType
     interface Delivery {
@@ -37,6 +47,17 @@ public interface QueueConsumer {
 
         /** The message is about to be sent; false withdraws it. */
         boolean begin();
+
+        /**
+         * How long the delivery may be without progress; zero for no limit. The time restarts when the client acknowledges an earlier message,
+         * and does not run while the message is being transmitted.
+         */
+        default Duration timeout() {
+            return Duration.ZERO;
+        }
+
+        /** Called at most once, before {@link #end}. The delivery goes on, unless {@link #begin} withdraws it. */
+        default void timedOut(Timeout timeout) {}
 
         /** Called once. */
         void end(Outcome outcome);
@@ -50,6 +71,13 @@ public interface QueueConsumer {
 
     /** Whether a message that was sent by this subscription within some time, by anybody, is still in flight. */
     CompletionStage<Boolean> hasInFlight(Duration sentWithin);
+
+    /**
+     * Completes when the messages of this subscription that are in flight now have ended or timed out, whoever has sent them.
+     *
+     * @param timeout replaces their own timeout
+     */
+    CompletionStage<Void> whenSettled(Duration timeout);
 
     /** Closes the connection; the session stays. */
     void disconnect(String reason);

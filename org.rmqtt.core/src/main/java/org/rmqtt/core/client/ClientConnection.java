@@ -652,6 +652,11 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
     // ---- called by ConnectFlow
 
     @Override
+    public boolean isReadPaused() {
+        return inbound.isPaused() && inbound.suspendsKeepAlive();
+    }
+
+    @Override
     public long sessionExpirySeconds() {
         return sessionExpirySeconds;
     }
@@ -717,8 +722,8 @@ final class ClientConnection implements ConnectionHandler, SessionConnection {
         assert connection.loop().isInside();
         if (isLate(nowNanos)) {
             context.loop().afterInput(this::endIfLate);
-        } else if (!inbound.isPaused()) {
-            session.outbound().inflightMessages().retry(nowNanos);
+        } else {
+            session.outbound().inflightMessages().retry(LoopConnections.TICK_MILLIS);
         }
         review.tick(nowMillis);
         inbound.tick(keepAliveNanos);

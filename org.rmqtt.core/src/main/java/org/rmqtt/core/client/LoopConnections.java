@@ -12,7 +12,7 @@ import org.rmqtt.core.session.LoopContext;
  * cheaper than a timer for each connection, and a second is exact enough for both.
  */
 public final class LoopConnections {
-    private static final long TICK_MILLIS = 1000;
+    static final long TICK_MILLIS = 1000;
 
     private final LoopContext context;
     private final List<ClientConnection> connections = new ArrayList<>();

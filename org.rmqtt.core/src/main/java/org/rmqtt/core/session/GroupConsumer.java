@@ -63,6 +63,18 @@ public record GroupConsumer(Session session, SessionConnection connection, Local
     }
 
     @Override
+    public CompletionStage<Void> whenSettled(Duration timeout) {
+        CompletableFuture<Void> done = CompletableFuture.allOf();
+        return done.thenComposeAsync(
+                unused -> isAttached()
+                        ? session.outbound()
+                                .queueDeliveries()
+                                .whenSettled(subscription.share().filter(), timeout)
+                        : done,
+                session.loop());
+    }
+
+    @Override
     public void disconnect(String reason) {
         session.loop().execute(() -> {
             if (isAttached()) {

@@ -32,7 +32,15 @@ final class Inflight {
     boolean isUnsent;
 
     InflightState state = InflightState.SENT;
-    long sentNanos;
+
+    /** Where its unanswered PUBLISH or PUBREL is among those of the present connection, from 1; 0 if there is none. */
+    long position;
+
+    /** Null until {@link AckTimers} checks it. */
+    AckTimers.Timer timer;
+
+    /** See {@link RetryBackoff}. */
+    byte doublings;
 
     /** Its position in the order of sending. Packet identifiers wrap, and so do not give that order. */
     long sequence;

@@ -1,6 +1,7 @@
 package org.rmqtt.core.session;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.List;
 import org.rmqtt.api.connection.Connection;
 import org.rmqtt.api.connection.ConnectionPolicy;
@@ -30,8 +31,14 @@ public final class InflightMessages {
     private boolean v5;
     private int quota;
     private volatile char capacity;
-    private long retryNanos;
+    private long retryMillis;
     private boolean isFinishing;
+
+    /** Null until the first message. */
+    private AckTimers timers;
+
+    /** Null until a message times out. */
+    private RetryBackoff backoff;
 
     /** At most so many entries were dropped after the last commit that {@link #mayStartQos2} has requested. It saturates. */
     private char uncommittedDrops;
@@ -52,6 +59,21 @@ public final class InflightMessages {
 
     OutboundWindow window() {
         return window;
+    }
+
+    AckTimers timers() {
+        if (timers == null) {
+            timers = new AckTimers();
+        }
+        return timers;
+    }
+
+    /** Begins a check for timeouts; returns the messages that the client has to answer, in order. */
+    List<Inflight> updateTimers() {
+        List<Inflight> awaited = window.inOrder();
+        awaited.removeIf(inflight -> inflight.position == 0);
+        timers().update(awaited, outbound.connection()::sendProgress);
+        return awaited;
     }
 
     int nextPacketId() {
@@ -93,9 +115,7 @@ public final class InflightMessages {
 
     /** A message has been sent for the first time. */
     void add(Inflight inflight) {
-        if (retryNanos > 0) {
-            inflight.sentNanos = session().context().env().nanoTime();
-        }
+        timers().sent(inflight);
         window.add(inflight);
         outbound.memory().sent(inflight);
         charge(inflight);
@@ -193,15 +213,21 @@ public final class InflightMessages {
         isFinishing = false;
         quota = Math.min(receiveMaximum, policy.maxInflight());
         capacity = (char) quota;
-        retryNanos = v5 ? 0 : policy.retryInterval().toNanos();
+        retryMillis = v5 ? 0 : policy.retryInterval().toMillis();
         resend = window.size() == 0 ? null : new ArrayDeque<>(window.inOrder());
         if (resend != null) {
-            resend.forEach(inflight -> inflight.counts = false);
+            resend.forEach(inflight -> {
+                inflight.counts = false;
+                inflight.position = 0;
+                inflight.doublings = 0;
+            });
         }
     }
 
     void detach() {
         capacity = 0;
+        timers = null;
+        backoff = null;
         resend = null;
     }
 
@@ -257,7 +283,7 @@ public final class InflightMessages {
         boolean isWithheld = outbound.isWithheld(inflight.message);
         Message shown = isWithheld ? null : outbound.shown(inflight.message);
         if (repeat(inflight, shown)) {
-            inflight.sentNanos = session().context().env().nanoTime();
+            timers().sent(inflight);
             charge(inflight);
             return;
         }
@@ -270,23 +296,52 @@ public final class InflightMessages {
         }
     }
 
-    /** MQTT 3 only: sends again what has not been acknowledged within the retry interval, as RMQTT does. */
-    public void retry(long nowNanos) {
+    /** MQTT 3 only: retransmits what has seen no progress for the retry interval. To be called once in each period. */
+    public void retry(long periodMillis) {
         assert session().loop().isInside();
-        Connection connection = outbound.connection();
-        if (retryNanos == 0 || window.size() == 0 || connection == null || resend != null) {
+        if (retryMillis == 0 || window.size() == 0 || outbound.connection() == null || resend != null) {
+            backoff = null;
             return;
         }
-        for (Inflight inflight : window.inOrder()) {
-            if (nowNanos - inflight.sentNanos < retryNanos || !connection.isWritable()) {
-                return;
+        boolean isReadPaused = session().connection().isReadPaused();
+        List<Inflight> due = new ArrayList<>();
+        for (Inflight inflight : updateTimers()) {
+            if (inflight.ofQueue == null && isDue(inflight, timers.advance(inflight, periodMillis, isReadPaused))) {
+                due.add(inflight);
             }
-            inflight.sentNanos = inflight.ofQueue == null ? nowNanos : inflight.sentNanos;
+        }
+        if (!due.isEmpty()) {
+            retransmit(due);
+        }
+    }
+
+    /** A copy of a message that is still in the send buffer would only queue up behind it. */
+    private boolean isDue(Inflight inflight, long idleMillis) {
+        long interval = backoff == null
+                ? retryMillis
+                : backoff.intervalMillis(retryMillis, inflight, timers.isPassedOver(inflight));
+        return idleMillis >= interval && timers.hasArrived(inflight);
+    }
+
+    private void retransmit(List<Inflight> due) {
+        if (backoff == null) {
+            backoff = new RetryBackoff(session().context().env());
+        }
+        Connection connection = outbound.connection();
+        boolean isSilent = false;
+        for (int i = 0; i < due.size() && connection.isWritable(); i++) {
+            Inflight inflight = due.get(i);
+            isSilent |= !timers.isPassedOver(inflight);
+            backoff.retransmitted(inflight);
+            timers.retransmitted(inflight);
             if (inflight.state == InflightState.RELEASED) {
                 sendPubRel(inflight);
-            } else if (inflight.ofQueue == null) {
+            } else {
                 repeat(inflight, outbound.shown(inflight.message));
             }
+        }
+        if (isSilent) {
+            backoff.clientWasSilent();
         }
     }
 
@@ -313,11 +368,16 @@ public final class InflightMessages {
     /** The client has a QoS 1 message. */
     public boolean onPubAck(PubAck packet) {
         Inflight inflight = window.get(packet.packetId());
-        if (inflight == null || inflight.qos != QoS.AT_LEAST_ONCE) {
-            return inflight == null;
+        if (inflight == null) {
+            timers().duplicateAcknowledged();
+            return true;
         }
+        if (inflight.qos != QoS.AT_LEAST_ONCE) {
+            return false;
+        }
+        timers().acknowledged(inflight);
         if (inflight.ofQueue != null) {
-            inflight.ofQueue.delivery().end(packet.reason().isError() ? Outcome.REJECTED : Outcome.ACKNOWLEDGED);
+            inflight.ofQueue.end(packet.reason().isError() ? Outcome.REJECTED : Outcome.ACKNOWLEDGED);
         }
         complete(inflight, true);
         return true;
@@ -327,6 +387,7 @@ public final class InflightMessages {
     public boolean onPubRec(PubRec packet) {
         Inflight inflight = window.get(packet.packetId());
         if (inflight == null) {
+            timers().duplicateAcknowledged();
             // an error ends the flow, whatever it was [MQTT5-4.3.3-4]
             if (!packet.reason().isError()) {
                 outbound.connection()
@@ -336,9 +397,11 @@ public final class InflightMessages {
         } else if (inflight.qos != QoS.EXACTLY_ONCE) {
             return false;
         } else if (packet.reason().isError()) {
+            timers().acknowledged(inflight);
             complete(inflight, true);
         } else {
             if (inflight.state == InflightState.SENT) {
+                timers().acknowledged(inflight);
                 inflight.state = InflightState.RELEASED;
                 events().acked(session(), inflight);
                 outbound.memory().settled(inflight);
@@ -347,6 +410,8 @@ public final class InflightMessages {
                     inflight.isReleasing = true;
                     inflight.stored.received(() -> released(inflight));
                 }
+            } else {
+                timers().duplicateAcknowledged();
             }
             sendPubRel(inflight);
         }
@@ -356,6 +421,9 @@ public final class InflightMessages {
     /** PUBREL makes the client forget the packet identifier, so it is sent only when the PUBREC is committed. */
     private void sendPubRel(Inflight inflight) {
         if (!inflight.isReleasing) {
+            if (inflight.position == 0) {
+                timers().sent(inflight);
+            }
             outbound.connection().send(new PubRel(inflight.packetId));
         }
     }
@@ -371,9 +439,14 @@ public final class InflightMessages {
     /** The client has released a QoS 2 message. */
     public boolean onPubComp(PubComp packet) {
         Inflight inflight = window.get(packet.packetId());
-        if (inflight == null || inflight.state != InflightState.RELEASED) {
-            return inflight == null;
+        if (inflight == null) {
+            timers().duplicateAcknowledged();
+            return true;
         }
+        if (inflight.state != InflightState.RELEASED) {
+            return false;
+        }
+        timers().acknowledged(inflight);
         complete(inflight, false);
         return true;
     }

@@ -1,10 +1,16 @@
 package org.rmqtt.core.session;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.lease.QueueConsumer.Delivery;
 import org.rmqtt.api.lease.QueueConsumer.Outcome;
+import org.rmqtt.api.lease.QueueConsumer.Timeout;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -18,15 +24,69 @@ import org.rmqtt.core.routing.LocalSubscription;
  * not in the inbox, and return to their queue when the connection ends. Confined to the session's loop.
  */
 final class QueueDeliveries {
+    private static final long MIN_CHECK_MILLIS = 100;
+    private static final long MAX_CHECK_MILLIS = 1000;
+    private static final int CHECKS_PER_TIMEOUT = 100;
+
     private final Outbound outbound;
 
     /** At most a window for each queue that the client reads. */
     private final Deque<Entry> unsent = new ArrayDeque<>();
 
+    /** The period of the checks for timeouts. */
+    private long checkMillis = MAX_CHECK_MILLIS;
+
+    private boolean isCheckScheduled;
+    private boolean hasSentSinceCheck;
+    private boolean isClosed;
+
     /** A delivery, and the subscription that it is for. */
-    record Entry(Delivery delivery, LocalSubscription subscription) {
-        TopicFilter filter() {
+    static final class Entry {
+        private final Delivery delivery;
+        private final LocalSubscription subscription;
+
+        /** 0 for none. */
+        private long timeoutMillis;
+
+        /** How long it has been unsent while no entry before it was sent; -1 before the first check. */
+        private long unsentMillis = -1;
+
+        private long sentNanos;
+        private boolean hasTimedOut;
+
+        /** Null unless somebody waits for its end or timeout. */
+        private @Nullable CompletableFuture<Boolean> settled;
+
+        Entry(Delivery delivery, LocalSubscription subscription) {
+            this.delivery = delivery;
+            this.subscription = subscription;
+        }
+
+        private TopicFilter filter() {
             return subscription.share().filter();
+        }
+
+        private boolean isTimed() {
+            return timeoutMillis > 0 && !hasTimedOut;
+        }
+
+        private void timeOutAfter(long idleMillis, Timeout timeout) {
+            if (isTimed() && idleMillis >= timeoutMillis) {
+                hasTimedOut = true;
+                delivery.timedOut(timeout);
+                settle();
+            }
+        }
+
+        void end(Outcome outcome) {
+            delivery.end(outcome);
+            settle();
+        }
+
+        private void settle() {
+            if (settled != null) {
+                settled.complete(true);
+            }
         }
     }
 
@@ -38,6 +98,7 @@ final class QueueDeliveries {
 
     void add(Entry entry) {
         unsent.add(entry);
+        setTimeout(entry, entry.delivery.timeout());
     }
 
     boolean hasUnsent() {
@@ -49,10 +110,11 @@ final class QueueDeliveries {
         Session session = outbound.session();
         while (hasUnsent() && outbound.mayWrite(QoS.AT_LEAST_ONCE) && outbound.takeToken()) {
             Entry next = unsent.remove();
+            hasSentSinceCheck = true;
             if (next.subscription.has(session, next.filter().text()) && next.delivery.begin()) {
                 write(next, session);
             } else {
-                next.delivery.end(Outcome.UNSENT);
+                next.end(Outcome.UNSENT);
             }
         }
     }
@@ -61,7 +123,7 @@ final class QueueDeliveries {
         Environment env = session.context().env();
         Message message = MessageTime.fromMachine(entry.delivery.message(), env);
         if (message.isExpired(env.currentTimeMillis())) {
-            entry.delivery.end(Outcome.EXPIRED);
+            entry.end(Outcome.EXPIRED);
             return;
         }
         SubscriptionOptions options = entry.subscription.options();
@@ -71,17 +133,17 @@ final class QueueDeliveries {
         int packetId = qos == QoS.AT_MOST_ONCE ? 0 : outbound.inflightMessages().nextPacketId();
         Message shown = outbound.isWithheld(message) ? null : outbound.shown(message);
         if (shown == null || !outbound.connection().publish(shown, null, qos, retain, false, packetId, ids)) {
-            entry.delivery.end(Outcome.UNDELIVERABLE);
+            entry.end(Outcome.UNDELIVERABLE);
             return;
         }
         session.context().clientEvents().delivered(session, message, qos, retain, packetId);
         if (packetId == 0) {
-            entry.delivery.end(Outcome.ACKNOWLEDGED);
+            entry.end(Outcome.ACKNOWLEDGED);
             return;
         }
         Inflight sent = new Inflight(packetId, message, qos, retain, ids, null);
         sent.ofQueue = entry;
-        sent.sentNanos = env.nanoTime();
+        entry.sentNanos = env.nanoTime();
         outbound.inflightMessages().add(sent);
     }
 
@@ -94,17 +156,74 @@ final class QueueDeliveries {
     /** Whether a message of a subscription is in flight that was sent after some time. */
     boolean hasInFlight(TopicFilter filter, long sinceNanos) {
         return inFlight().stream()
-                .anyMatch(sent -> sent.ofQueue.filter().equals(filter) && sent.sentNanos - sinceNanos > 0);
+                .anyMatch(sent -> sent.ofQueue.filter().equals(filter) && sent.ofQueue.sentNanos - sinceNanos > 0);
+    }
+
+    /** Completes when the messages of a subscription that are in flight now have ended, or timed out with a new timeout. */
+    CompletableFuture<Void> whenSettled(TopicFilter filter, Duration timeout) {
+        List<CompletableFuture<?>> pending = new ArrayList<>();
+        for (Inflight sent : inFlight()) {
+            Entry entry = sent.ofQueue;
+            if (entry.filter().equals(filter) && !entry.hasTimedOut) {
+                entry.settled = entry.settled == null ? new CompletableFuture<>() : entry.settled;
+                pending.add(entry.settled);
+                setTimeout(entry, timeout);
+            }
+        }
+        return CompletableFuture.allOf(pending.toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void setTimeout(Entry entry, Duration timeout) {
+        entry.timeoutMillis = timeout.toMillis();
+        if (entry.isTimed()) {
+            checkMillis = Math.max(MIN_CHECK_MILLIS, Math.min(checkMillis, entry.timeoutMillis / CHECKS_PER_TIMEOUT));
+            scheduleCheck();
+        }
+    }
+
+    private void scheduleCheck() {
+        if (!isCheckScheduled) {
+            isCheckScheduled = true;
+            long period = checkMillis;
+            outbound.session().loop().schedule(() -> checkTimeouts(period), period, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void checkTimeouts(long periodMillis) {
+        isCheckScheduled = false;
+        if (isClosed) {
+            return;
+        }
+        AckTimers timers = outbound.inflightMessages().timers();
+        boolean isReadPaused = outbound.session().connection().isReadPaused();
+        boolean isAnyTimed = false;
+        for (Inflight sent : outbound.inflightMessages().updateTimers()) {
+            if (sent.ofQueue != null) {
+                sent.ofQueue.timeOutAfter(timers.advance(sent, periodMillis, isReadPaused), timers.classify(sent));
+                isAnyTimed |= sent.ofQueue.isTimed();
+            }
+        }
+        // the session's own messages may overtake these for ever, so they do not count as progress
+        for (Entry entry : unsent) {
+            entry.unsentMillis = hasSentSinceCheck || entry.unsentMillis < 0 ? 0 : entry.unsentMillis + periodMillis;
+            entry.timeOutAfter(entry.unsentMillis, Timeout.WAITING);
+            isAnyTimed |= entry.isTimed();
+        }
+        hasSentSinceCheck = false;
+        if (isAnyTimed) {
+            scheduleCheck();
+        }
     }
 
     /** The connection has ended. */
     void close() {
+        isClosed = true;
         for (Inflight sent : inFlight()) {
             outbound.inflightMessages().remove(sent);
-            sent.ofQueue.delivery.end(Outcome.DISCONNECTED);
+            sent.ofQueue.end(Outcome.DISCONNECTED);
         }
         while (hasUnsent()) {
-            unsent.remove().delivery.end(Outcome.UNSENT);
+            unsent.remove().end(Outcome.UNSENT);
         }
     }
 }

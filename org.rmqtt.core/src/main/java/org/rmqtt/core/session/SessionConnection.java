@@ -7,6 +7,9 @@ public interface SessionConnection {
     /** How long the session lives without the connection. */
     long sessionExpirySeconds();
 
+    /** Whether the broker leaves the client's acknowledgements unread, for a reason of its own. */
+    boolean isReadPaused();
+
     /** Disconnects the client, and logs why; its session stays. */
     void expel(ReasonCode reason, String detail);
 

@@ -22,6 +22,7 @@ import org.rmqtt.api.connection.ConnectionGate;
 import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.Negotiated;
+import org.rmqtt.api.connection.SendProgress;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -77,6 +78,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     private Throwable closeCause;
     private boolean isTimedOut;
     private long lastReadNanos = System.nanoTime();
+    private long writtenBytes;
     private ConnectionCloser closer;
     private ConnectionMove move;
 
@@ -202,6 +204,7 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     }
 
     void onSent(int bytes) {
+        writtenBytes += bytes;
         handler.onSent(bytes);
     }
 
@@ -387,6 +390,11 @@ public final class NettyConnection extends ChannelInboundHandlerAdapter implemen
     @Override
     public long pendingBytes() {
         return isClosed ? 0 : output.pendingBytes();
+    }
+
+    @Override
+    public SendProgress sendProgress() {
+        return isClosed ? SendProgress.UNKNOWN : SendProgressProbe.measure(channel, writtenBytes, pendingBytes());
     }
 
     @Override

@@ -347,8 +347,8 @@ import org.rmqtt.api.config.Takes;
     /** Duration after which an MQTT 3 message is sent again; 0 for never. */
     @AttributeDefinition(
             name = "message_retry_interval",
-            description = "Interval after which an unacknowledged message is resent to an MQTT 3 client; 0 for never."
-                    + " It is checked once per second.")
+            description = "Time without progress after which a message is resent to an MQTT 3 client; 0 for never."
+                    + " It doubles with each retry, and is checked once per second.")
     @Takes(value = Takes.Form.DURATION, from = "0", to = "1d", change = NEW)
     String message__retry__interval() default "20s";
 

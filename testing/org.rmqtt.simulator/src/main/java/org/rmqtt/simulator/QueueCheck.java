@@ -72,6 +72,20 @@ final class QueueCheck {
         return Optional.empty();
     }
 
+    /** A timeout or a second delivery. Only before the first fault, while all workers make progress. */
+    Optional<String> needlessTimeout() {
+        long timeouts = workload.queues().sum("timeouts");
+        long duplicates = workload.receipts().size()
+                - workload.receipts().stream()
+                        .map(receipt -> receipt.text)
+                        .distinct()
+                        .count();
+        return timeouts + duplicates == 0
+                ? Optional.empty()
+                : Optional.of("needless timeout: slow workers had %d timeouts and %d duplicates"
+                        .formatted(timeouts, duplicates));
+    }
+
     private boolean isOrdered() {
         return !workload.policy().orderBy().equals("none");
     }

@@ -70,6 +70,8 @@ public final class QueueSimulation {
             finish(() -> timeline.isSteady(scheduler.millis() - POLL_MILLIS, scheduler.millis())
                     ? Optional.empty()
                     : Optional.of("not steady: a node is unhealthy without a fault"));
+            workload.runSlowly();
+            check.needlessTimeout().ifPresent(QueueSimulation::fail);
             injectFaults();
             Set<String> deadLetters = drain();
             if (isListed) {

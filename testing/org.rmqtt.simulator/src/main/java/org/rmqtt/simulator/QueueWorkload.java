@@ -10,6 +10,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.world.Pace;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
@@ -182,7 +183,25 @@ final class QueueWorkload {
         }
     }
 
+    /** Without any fault, slow workers get more than they can process within {@code ack_timeout}. */
+    void runSlowly() {
+        cluster.await("all workers are consumers", () -> queues.sum("consumers") == workers.size());
+        workers.forEach(worker -> worker.client.setPace(Pace.draw(dice, policy.ackTimeoutMillis)));
+        SimClient publisher = dice.pick(publishers);
+        for (int i = 0; i < 12 * workers.size(); i++) {
+            publisher.publish(new SimClient.Published(
+                    "q/" + publisher.id() + "/" + i, "m" + ++published, QoS.AT_LEAST_ONCE, false, dice.below(4000)));
+        }
+        scheduler.runFor(policy.ackTimeoutMillis * 3L / 2);
+        workers.forEach(worker -> worker.client.setPace(Pace.UNLIMITED));
+        scheduler.runFor(1000);
+    }
+
     void start() {
+        // the checks of order assume that a message arrives soon after it was sent
+        if (policy.orderBy.equals("none")) {
+            dice.pick(workers).client.setPace(Pace.draw(dice, policy.ackTimeoutMillis));
+        }
         isActive = true;
         publish();
         disturb();
@@ -191,6 +210,7 @@ final class QueueWorkload {
     /** Nothing is published or disturbed any more. */
     void stop() {
         isActive = false;
+        workers.forEach(worker -> worker.client.setPace(Pace.UNLIMITED));
         workers.stream().filter(worker -> worker.hung != null).forEach(worker -> worker.client.drop(true));
     }
 

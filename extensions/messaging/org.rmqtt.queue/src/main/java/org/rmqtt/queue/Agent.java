@@ -24,7 +24,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
  * Serves the consumers of one queue that are connected to this node, for any node that dispatches it. There are two such nodes while one drains
  * what it had queued before it joined the cluster. Confined to the queue's loop.
  */
-final class Agent {
+final class Agent implements Handover.Listener {
     private final QueueDefinition definition;
     private final List<TopicFilter> groups;
     private final WorkQueues core;
@@ -36,27 +36,22 @@ final class Agent {
 
     private final Map<Long, Link> links = new TreeMap<>();
 
-    /** The links that have not reported {@link Frame.Op#CLEAR}, and are not being checked for it. */
-    private final Set<Link> uncleared = new LinkedHashSet<>();
-
-    /** The links that have, and that know the consumers. */
+    /** The links that have reported {@link Frame.Op#CLEAR}, and that know the consumers. */
     private final Set<Link> cleared = new LinkedHashSet<>();
 
     private final Map<QueueConsumer, Member> members = new LinkedHashMap<>();
     private final Map<Integer, Member> membersById = new HashMap<>();
 
-    /** Those that have neither ended nor timed out, the oldest first. */
+    /** Those that have neither ended nor timed out. */
     private final Set<Handover> active = new LinkedHashSet<>();
 
-    /** Filled by the consumers' loops. */
-    private final Queue<Ending> endings = new ConcurrentLinkedQueue<>();
+    /** The timeouts and ends of deliveries, from the consumers' loops. */
+    private final Queue<Runnable> reports = new ConcurrentLinkedQueue<>();
 
     private int lastId;
 
     /** A consumer; one that has subscribed with {@code $share} is treated as MQTT 5.0 section 4.8.2 demands. */
     record Member(int id, QueueConsumer consumer, boolean isShared) {}
-
-    private record Ending(Handover handover, Outcome outcome) {}
 
     Agent(
             QueueDefinition definition,
@@ -79,10 +74,8 @@ final class Agent {
     void tick() {
         flush();
         updateMembers();
-        expire();
         closeStale();
         links.values().forEach(Link::tick);
-        List.copyOf(uncleared).forEach(this::checkClear);
     }
 
     private void closeStale() {
@@ -120,41 +113,17 @@ final class Agent {
         }
     }
 
-    private void expire() {
-        for (Iterator<Handover> each = active.iterator(); each.hasNext(); ) {
-            Handover handover = each.next();
-            if (handover.timeoutAt > context.ticks().now()) {
-                return;
-            }
-            each.remove();
-            boolean wasSent = !handover.withdraw();
-            counters.add(QueueCounters.Name.TIMEOUTS, wasSent ? 1 : 0);
-            if (wasSent && handover.member.isShared) {
-                // another member may get the message only when this connection is lost
-                handover.member.consumer.disconnect(
-                        "it has not acknowledged a message of the queue " + definition.name() + " within ack_timeout");
-            } else {
-                handover.link.add(Frame.Op.TIMEOUT, handover.id, wasSent ? 1 : 0, 0);
-            }
-        }
+    /** An ordered queue waits for the deliveries of earlier links. */
+    private void awaitClear(Link link) {
+        CompletableFuture<?>[] earlier = members.keySet().stream()
+                .filter(consumer -> definition.isOrdered())
+                .map(consumer -> consumer.whenSettled(definition.ackTimeout()).toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        var unused = CompletableFuture.allOf(earlier).thenRunAsync(() -> reportClear(link), loop);
     }
 
-    private void checkClear(Link link) {
-        uncleared.remove(link);
-        CompletableFuture<Boolean> isBusy = CompletableFuture.completedFuture(false);
-        if (definition.isOrdered()) {
-            for (QueueConsumer consumer : members.keySet()) {
-                isBusy = isBusy.thenCombine(consumer.hasInFlight(definition.ackTimeout()), Boolean::logicalOr);
-            }
-        }
-        var unused = isBusy.thenAcceptAsync(busy -> checked(link, busy), loop);
-    }
-
-    /** The consumers are announced only when the node is clear, since new deliveries would keep it busy. */
-    private void checked(Link link, boolean isBusy) {
-        if (isBusy && link.isOpen() && !link.isOlderThan(definition.ackTimeout())) {
-            uncleared.add(link);
-        } else if (link.isOpen()) {
+    private void reportClear(Link link) {
+        if (link.isOpen()) {
             cleared.add(link);
             members.values().forEach(member -> announce(link, member));
             link.add(Frame.Op.CLEAR, 0, 0, 0);
@@ -194,12 +163,11 @@ final class Agent {
         link.accept(first);
         links.put(node, link);
         link.tick();
-        checkClear(link);
+        awaitClear(link);
     }
 
     private void deliver(Link link, Frame frame) {
         Map<Integer, List<Handover>> batches = new LinkedHashMap<>();
-        long timeoutAt = context.ticks().after(definition.ackTimeout());
         Iterator<Message> messages = frame.messages().iterator();
         for (Frame.Entry entry : frame.entries()) {
             Message message = messages.next();
@@ -207,7 +175,7 @@ final class Agent {
             if (member == null) {
                 link.add(Frame.Op.END, entry.id(), Frame.OUTCOMES.indexOf(Outcome.UNSENT), 0);
             } else {
-                Handover handover = new Handover(link, entry, message, member, timeoutAt, this::ended);
+                Handover handover = new Handover(link, entry, message, member, definition.ackTimeout(), this);
                 active.add(handover);
                 batches.computeIfAbsent(member.id, id -> new ArrayList<>()).add(handover);
             }
@@ -215,28 +183,52 @@ final class Agent {
         batches.values().forEach(batch -> batch.get(0).member.consumer.send(batch));
     }
 
-    /** On the consumer's loop. */
-    private void ended(Handover handover, Outcome outcome) {
-        endings.add(new Ending(handover, outcome));
+    @Override
+    public void timedOut(Handover handover) {
+        boolean wasSent = !handover.withdraw();
+        reports.add(() -> reportTimeout(handover, wasSent));
         flushSoon.run();
     }
 
-    /** Reports the deliveries that have ended. */
+    @Override
+    public void ended(Handover handover, Outcome outcome) {
+        reports.add(() -> reportEnd(handover, outcome));
+        flushSoon.run();
+    }
+
+    private void reportTimeout(Handover handover, boolean wasSent) {
+        if (!active.remove(handover)) {
+            return;
+        }
+        counters.add(QueueCounters.Name.TIMEOUTS, wasSent ? 1 : 0);
+        if (wasSent && handover.member.isShared) {
+            // another member may get the message only when this connection is lost
+            handover.member.consumer.disconnect(
+                    "it has not acknowledged a message of the queue " + definition.name() + " within ack_timeout");
+        } else {
+            handover.link.add(Frame.Op.TIMEOUT, handover.id, wasSent ? 1 : 0, 0);
+        }
+    }
+
+    private void reportEnd(Handover handover, Outcome outcome) {
+        boolean wasActive = active.remove(handover);
+        if (outcome == Outcome.DISCONNECTED || (outcome == Outcome.UNSENT && wasActive)) {
+            // first, or the message would be sent to it again
+            remove(handover.member.consumer);
+        }
+        handover.link.add(Frame.Op.END, handover.id, Frame.OUTCOMES.indexOf(outcome), 0);
+    }
+
+    /** Reports the deliveries that have timed out or ended. */
     void flush() {
-        for (Ending next = endings.poll(); next != null; next = endings.poll()) {
-            boolean wasActive = active.remove(next.handover);
-            if (next.outcome == Outcome.DISCONNECTED || (next.outcome == Outcome.UNSENT && wasActive)) {
-                // first, or the message would be sent to it again
-                remove(next.handover.member.consumer);
-            }
-            next.handover.link.add(Frame.Op.END, next.handover.id, Frame.OUTCOMES.indexOf(next.outcome), 0);
+        for (Runnable next = reports.poll(); next != null; next = reports.poll()) {
+            next.run();
         }
         links.values().forEach(Link::flush);
     }
 
     private void close(Link link) {
         links.remove(link.node());
-        uncleared.remove(link);
         cleared.remove(link);
         link.close();
         active.stream().filter(handover -> handover.link == link).forEach(Handover::withdraw);

@@ -16,7 +16,8 @@ import org.rmqtt.queue.Dispatcher.Assignment;
  * A dispatcher's links to the agents of all nodes, its own included. Confined to the queue's loop.
  *
  * <p>Consumers may still work on deliveries of an earlier dispatcher, or of a lost link. An ordered queue therefore starts, and takes such
- * deliveries back, only when their node reports {@link Frame.Op#CLEAR} or is down, or when {@code ack_timeout} has passed.
+ * deliveries back, only when their node reports {@link Frame.Op#CLEAR} or is down, or when {@code ack_timeout} has passed and its agent does
+ * not answer.
  */
 final class AgentLinks {
     private final QueueDefinition definition;
@@ -37,6 +38,11 @@ final class AgentLinks {
 
         Peer(Link link) {
             this.link = link;
+        }
+
+        /** An agent that answers times the earlier deliveries itself, and sees their progress. */
+        boolean isAwaited(boolean isOverdue) {
+            return !isClear && (!isOverdue || link.hasAnswered());
         }
     }
 
@@ -79,11 +85,11 @@ final class AgentLinks {
 
     /** Only when each node that is up has a link. */
     private void takeBack() {
-        hasStarted |= peers.values().stream().allMatch(peer -> peer.isClear)
-                || context.ticks().now() >= startsAt;
+        long now = context.ticks().now();
+        hasStarted |= peers.values().stream().noneMatch(peer -> peer.isAwaited(now >= startsAt));
         for (Lost each : List.copyOf(lost)) {
             Peer successor = peers.get(each.peer.link.node());
-            if (successor == null || successor.isClear || context.ticks().now() >= each.returnsAt) {
+            if (successor == null || !successor.isAwaited(now >= each.returnsAt)) {
                 lost.remove(each);
                 takeBack(each.peer);
             }

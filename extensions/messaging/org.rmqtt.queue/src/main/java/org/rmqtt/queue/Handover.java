@@ -1,9 +1,9 @@
 package org.rmqtt.queue;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.BiConsumer;
 import org.rmqtt.api.lease.QueueConsumer;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.MessageProperties;
@@ -21,30 +21,31 @@ final class Handover implements QueueConsumer.Delivery {
         WITHDRAWN
     }
 
+    /** Called on the consumer's loop. */
+    interface Listener {
+        void timedOut(Handover handover);
+
+        void ended(Handover handover, QueueConsumer.Outcome outcome);
+    }
+
     final Link link;
     final long id;
     final Agent.Member member;
-    final long timeoutAt;
 
     private final Message message;
     private final int count;
-    private final BiConsumer<Handover, QueueConsumer.Outcome> whenEnded;
+    private final Duration timeout;
+    private final Listener listener;
     private final AtomicReference<State> state = new AtomicReference<>(State.QUEUED);
 
-    Handover(
-            Link link,
-            Frame.Entry entry,
-            Message message,
-            Agent.Member member,
-            long timeoutAt,
-            BiConsumer<Handover, QueueConsumer.Outcome> whenEnded) {
+    Handover(Link link, Frame.Entry entry, Message message, Agent.Member member, Duration timeout, Listener listener) {
         this.link = link;
         this.id = entry.id();
         this.count = entry.second();
         this.message = message;
         this.member = member;
-        this.timeoutAt = timeoutAt;
-        this.whenEnded = whenEnded;
+        this.timeout = timeout;
+        this.listener = listener;
     }
 
     @Override
@@ -71,11 +72,21 @@ final class Handover implements QueueConsumer.Delivery {
     }
 
     @Override
-    public void end(QueueConsumer.Outcome outcome) {
-        whenEnded.accept(this, outcome);
+    public Duration timeout() {
+        return timeout;
     }
 
-    /** Returns false if it has been sent already. */
+    @Override
+    public void timedOut(QueueConsumer.Timeout where) {
+        listener.timedOut(this);
+    }
+
+    @Override
+    public void end(QueueConsumer.Outcome outcome) {
+        listener.ended(this, outcome);
+    }
+
+    /** Returns false if it has been sent already; either loop. */
     boolean withdraw() {
         return state.compareAndSet(State.QUEUED, State.WITHDRAWN);
     }

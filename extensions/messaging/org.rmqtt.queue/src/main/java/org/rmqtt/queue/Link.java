@@ -25,7 +25,6 @@ final class Link {
     private final long node;
     private final long id;
     private final boolean leadsToAgent;
-    private final long openedAt;
     private List<Frame.Entry> entries = new ArrayList<>();
     private List<Message> messages = new ArrayList<>();
     private long bytes;
@@ -40,7 +39,6 @@ final class Link {
         this.node = node;
         this.id = id;
         this.leadsToAgent = leadsToAgent;
-        this.openedAt = context.ticks.now();
         this.timeoutAt = context.ticks.after(TIMEOUT);
     }
 
@@ -62,8 +60,8 @@ final class Link {
         return frame.sequence() == received++;
     }
 
-    boolean isOlderThan(Duration age) {
-        return (context.ticks.now() - openedAt) * Ticks.MILLIS > age.toMillis();
+    boolean hasAnswered() {
+        return received > 0;
     }
 
     boolean hasTimedOut() {

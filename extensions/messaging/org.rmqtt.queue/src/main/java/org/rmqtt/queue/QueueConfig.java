@@ -56,7 +56,8 @@ import org.rmqtt.api.tenant.Tenant;
                     name = "ack_timeout",
                     absent = "30s",
                     takes = @Takes(value = DURATION, from = "100ms", to = "1d"),
-                    description = "A message that is not acknowledged within this time is delivered again."),
+                    description =
+                            "A message is delivered again if its consumer acknowledges neither it nor an earlier one for this long."),
             @MoreKeys.Key(
                     name = "retry_delay",
                     absent = "1s",

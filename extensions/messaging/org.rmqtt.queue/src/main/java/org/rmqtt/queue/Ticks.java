@@ -2,7 +2,7 @@ package org.rmqtt.queue;
 
 import java.time.Duration;
 
-/** The clock of a queue. It counts timer events, so that a pause of this node makes no consumer and no other node time out. */
+/** The clock of a queue. It counts timer events, so that a pause of this node makes no other node time out. */
 final class Ticks {
     static final long MILLIS = 100;
 

@@ -35,6 +35,12 @@ public final class Coverage {
     /** The order of two retransmissions was checked. */
     public static final String RETRANSMISSIONS = "[several messages retransmitted]";
 
+    /** A client's socket was not writable for a while. */
+    public static final String UNWRITABLE = "[socket was unwritable]";
+
+    /** A message has waited behind others, or was in transit, for longer than the retry interval. */
+    public static final String SLOW_DELIVERY = "[delivery outlasted the retry interval]";
+
     private static final String CLIENT_PREFIX = "clientid=";
 
     private final Set<String> reached = new TreeSet<>();

@@ -4,8 +4,8 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Checks that a broker retransmits PUBLISH packets in the order in which it has sent them [MQTT-4.6.0-1]. It sees the packets of one client,
- * including the QoS 2 duplicates that do not reach the application.
+ * Checks that a broker retransmits PUBLISH packets in the order in which it has sent them [MQTT-4.6.0-1], and not at all on a connection
+ * whose client makes progress. It sees the packets of one client, including the QoS 2 duplicates that do not reach the application.
  */
 final class RetransmissionCheck {
     private final String clientId;
@@ -19,12 +19,18 @@ final class RetransmissionCheck {
 
     private int connection;
     private int position;
+    private boolean allowsRetries;
 
     private record Arrival(String text, int connection, int position) {}
 
     RetransmissionCheck(String clientId, Coverage coverage) {
         this.clientId = clientId;
         this.coverage = coverage;
+    }
+
+    /** The client may leave messages unanswered. */
+    void allowRetries() {
+        allowsRetries = true;
     }
 
     void onConnected() {
@@ -37,7 +43,10 @@ final class RetransmissionCheck {
         Arrival original = arrivals.get(packetId);
         if (original != null && dup && original.text().equals(text)) {
             if (original.connection() == connection) {
-                // a retry of MQTT 3, which each message has its own timer for
+                if (!allowsRetries) {
+                    throw new AssertionError(
+                            "needless retry: %s got '%s' twice on one connection".formatted(clientId, text));
+                }
                 return;
             }
             checkOrder(original);

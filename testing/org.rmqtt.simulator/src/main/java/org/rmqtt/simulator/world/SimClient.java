@@ -3,6 +3,7 @@ package org.rmqtt.simulator.world;
 import static org.rmqtt.simulator.kernel.Scheduler.NEVER;
 
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -75,6 +76,8 @@ public final class SimClient {
     private long sessionExpirySeconds = LONG_SESSION_EXPIRY;
     private long willDelaySeconds;
     private int maxQueued = LONG_QUEUE;
+    private Duration retryInterval = Duration.ofSeconds(20);
+    private Pace pace = Pace.UNLIMITED;
     private int keepAliveSeconds;
     private long lastWriteMillis;
     private boolean isDeaf;
@@ -112,7 +115,7 @@ public final class SimClient {
         }
     }
 
-    /** A message that this client has passed to its application; {@code visit} indexes {@link #visits}. */
+    /** A message that this client has passed to its application; {@code visit} indexes {@link #visits}, and {@code millis} excludes the delay by its {@link Pace}. */
     public record Delivery(
             String topic, String text, QoS qos, int packetId, int visit, boolean dup, int length, long millis) {}
 
@@ -273,6 +276,25 @@ public final class SimClient {
         return maxQueued;
     }
 
+    /** Sets {@code message_retry_interval} of its listener. */
+    public SimClient withRetryInterval(Duration interval) {
+        retryInterval = interval;
+        return this;
+    }
+
+    Duration retryInterval() {
+        return retryInterval;
+    }
+
+    /** Applies at once, also to the packets that are in transit. */
+    public void setPace(Pace newPace) {
+        pace = newPace;
+    }
+
+    Pace pace() {
+        return pace;
+    }
+
     /** From the CONNACK on, it sends PINGREQ whenever it has sent nothing for so long. */
     public SimClient withKeepAlive(int seconds) {
         keepAliveSeconds = seconds;
@@ -316,6 +338,7 @@ public final class SimClient {
 
     /** Passes QoS 1 messages to a listener, which has to {@link #acknowledge} them. */
     public void acknowledgeManually(Consumer<Publish> listener) {
+        retransmissions.allowRetries();
         onQos1 = listener;
     }
 
@@ -581,7 +604,7 @@ public final class SimClient {
         return subAcks;
     }
 
-    void onPacket(SimConnection from, MqttPacket packet) {
+    void onPacket(SimConnection from, MqttPacket packet, long delayMillis) {
         if (from != connection || isDeaf) {
             return;
         }
@@ -591,7 +614,7 @@ public final class SimClient {
         if (packet instanceof ConnAck connAck) {
             onConnAck(connAck);
         } else if (packet instanceof Publish publish) {
-            onPublish(publish);
+            onPublish(publish, delayMillis);
         } else if (packet instanceof SubAck ack) {
             subAcks.add(ack.packetId());
             onSubscriptionAnswer(ack.reasons(), subscriptions::onSubAck);
@@ -708,7 +731,7 @@ public final class SimClient {
                                 .anyMatch(each -> each.reason == null && each.brokerEndMillis > previous.endMillis()));
     }
 
-    private void onPublish(Publish publish) {
+    private void onPublish(Publish publish, long delayMillis) {
         int packetId = publish.packetId();
         if (packetId == 0 != (publish.qos() == QoS.AT_MOST_ONCE) || !visit().isAccepted) {
             throw new AssertionError(
@@ -718,6 +741,9 @@ public final class SimClient {
         cluster.scheduler().trace(text.hashCode() * 31L + packetId);
         if (packetId != 0) {
             retransmissions.onPublish(packetId, text, publish.dup());
+            if (!isMqtt5() && delayMillis > retryInterval.toMillis()) {
+                cluster.coverage().add(Coverage.SLOW_DELIVERY);
+            }
         }
         if (publish.qos() != QoS.EXACTLY_ONCE || unreleased.add(packetId)) {
             receivedTexts.add(text);
@@ -729,7 +755,7 @@ public final class SimClient {
                     visits.size() - 1,
                     publish.dup(),
                     publish.payload().length,
-                    now()));
+                    now() - delayMillis));
         }
         if (publish.qos() == QoS.EXACTLY_ONCE) {
             write(new PubRec(packetId));

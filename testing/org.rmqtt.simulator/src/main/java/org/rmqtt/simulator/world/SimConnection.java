@@ -14,6 +14,7 @@ import org.rmqtt.api.connection.ConnectionHandler;
 import org.rmqtt.api.connection.ConnectionInfo;
 import org.rmqtt.api.connection.ConnectionPolicy;
 import org.rmqtt.api.connection.Negotiated;
+import org.rmqtt.api.connection.SendProgress;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
@@ -31,6 +32,9 @@ import org.rmqtt.simulator.kernel.SimProcess;
 /** A client's connection, as the core sees it. It carries packets, not bytes. */
 final class SimConnection implements Connection, HeldPacketObserver {
 
+    /** The size of any packet without its payload. */
+    private static final int HEADER_BYTES = 16;
+
     private final ConnectionInfo info;
     private final SimCluster cluster;
     private final SimClient client;
@@ -38,6 +42,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
     private final long id;
     private final Pipe toBroker;
     private final Pipe toClient;
+    private final Downlink downlink;
 
     /** Packets that have arrived; an empty one is the end of the stream. */
     private final Queue<Optional<Incoming>> unread = new ArrayDeque<>();
@@ -62,7 +67,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
     private record Incoming(MqttPacket packet, Runnable whenRead) {}
 
     SimConnection(SimCluster cluster, SimClient client, SimProcess process, SimLoop loop) {
-        this.info = listener(client.maxQueued());
+        this.info = listener(client.maxQueued(), client.retryInterval());
         this.lastReadNanos = process.nanoTime();
         this.cluster = cluster;
         this.client = client;
@@ -71,10 +76,24 @@ final class SimConnection implements Connection, HeldPacketObserver {
         this.id = cluster.nextConnectionId();
         this.toBroker = new Pipe(cluster.scheduler(), client::latency, () -> true);
         this.toClient = new Pipe(cluster.scheduler(), client::latency, () -> true);
+        this.downlink = new Downlink(cluster.scheduler(), client::pace, () -> {
+            cluster.coverage().add(Coverage.UNWRITABLE);
+            this.loop.input(this::onWritable);
+        });
+    }
+
+    private void onWritable() {
+        if (!isClosed && isWritable()) {
+            handler.onWritable();
+        }
+    }
+
+    private void sendEndOfStream() {
+        downlink.send(0, false, delayMillis -> toClient.send(() -> client.onClosed(this)));
     }
 
     /** Only messages with an expiry interval expire. */
-    private static ConnectionInfo listener(int maxQueued) {
+    private static ConnectionInfo listener(int maxQueued, Duration retryInterval) {
         return new ConnectionInfo(
                 "tcp.simulated",
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 1883),
@@ -83,7 +102,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
                 new ConnectionPolicy(
                         new ConnectionPolicy.Access(true, ConnectionPolicy.CertificateName.NONE, false, true),
                         ConnectionPolicy.DEFAULT.keepAlive(),
-                        new ConnectionPolicy.Delivery(16, maxQueued, 0, Duration.ofSeconds(1), Duration.ofSeconds(20)),
+                        new ConnectionPolicy.Delivery(16, maxQueued, 0, Duration.ofSeconds(1), retryInterval),
                         ConnectionPolicy.DEFAULT.limits(),
                         new ConnectionPolicy.Expiry(Duration.ofHours(2), Duration.ZERO, Duration.ofMinutes(5))));
     }
@@ -195,7 +214,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
 
     void brokerDied(boolean isNoticed) {
         if (isNoticed) {
-            toClient.send(() -> client.onClosed(this));
+            sendEndOfStream();
         } else {
             toClient.close();
         }
@@ -231,7 +250,10 @@ final class SimConnection implements Connection, HeldPacketObserver {
                 isEstablished = true;
                 onAnswered.run();
             }
-            toClient.send(() -> client.onPacket(this, packet));
+            downlink.send(
+                    HEADER_BYTES + (packet instanceof Publish publish ? publish.payload().length : 0),
+                    packet instanceof Publish publish && publish.packetId() != 0,
+                    delayMillis -> toClient.send(() -> client.onPacket(this, packet, delayMillis)));
         }
     }
 
@@ -250,12 +272,17 @@ final class SimConnection implements Connection, HeldPacketObserver {
 
     @Override
     public boolean isWritable() {
-        return true;
+        return downlink.isWritable();
     }
 
     @Override
     public long pendingBytes() {
-        return 0;
+        return sendProgress().pendingBytes();
+    }
+
+    @Override
+    public SendProgress sendProgress() {
+        return downlink.progress();
     }
 
     @Override
@@ -286,7 +313,7 @@ final class SimConnection implements Connection, HeldPacketObserver {
             onDisconnected.run();
             isClosed = true;
             onEnded.run();
-            toClient.send(() -> client.onClosed(this));
+            sendEndOfStream();
             loop.execute(() -> handler.onClosed(null));
         }
     }

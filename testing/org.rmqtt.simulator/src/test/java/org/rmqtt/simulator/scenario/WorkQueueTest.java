@@ -15,6 +15,7 @@ import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.packet.Publish;
 import org.rmqtt.api.queue.QueueControl;
 import org.rmqtt.queue.Queues;
+import org.rmqtt.simulator.world.Pace;
 import org.rmqtt.simulator.world.Publication;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
@@ -146,6 +147,75 @@ class WorkQueueTest extends ClusterScenario {
         assertThat(worker.await(4).topic()).isEqualTo("q/a");
         assertThat(worker.history()).containsExactly("m0#1", "m0#2", "m0#3", "m0#1");
         assertThat(deadLetters()).isEmpty();
+    }
+
+    @Test
+    void aSlowWorkerHasNoTimeoutBehindMessagesOfAnySubscription() {
+        start(1, properties("ack_timeout", "2s"));
+        Worker slow = new Worker(1, QUEUE, 16, text -> true);
+        subscribe(slow.client, "plain", QoS.AT_LEAST_ONCE);
+        slow.client.setPace(new Pace(1_000_000, 1000));
+        publish("plain", 0, 8);
+        publish("q/a", 8, 28);
+
+        slow.await(28);
+        assertThat(slow.client.received()).doesNotHaveDuplicates();
+        assertThat(queues.sum("timeouts")).isZero();
+        assertThat(queues.sum("delivered")).isEqualTo(20);
+    }
+
+    @Test
+    void aSkippedMessageTimesOutWhileItsWorkerMakesProgress() {
+        start(1, properties("ack_timeout", "2s"));
+        Worker worker = new Worker(1, QUEUE, 16, text -> !text.equals("m1"));
+        worker.client.setPace(new Pace(1_000_000, 500));
+        publish("q/a", 0, 16);
+
+        worker.await(7);
+        assertThat(queues.sum("timeouts")).isOne();
+        worker.await(17);
+        assertThat(worker.history()).endsWith("m15#1", "m1#2");
+    }
+
+    @Test
+    void aMessageInTransitTimesOutOnlyWhenItsLinkStalls() {
+        start(1, properties("ack_timeout", "2s"));
+        Worker distant = new Worker(1, QUEUE, 1, text -> true);
+        distant.client.setPace(new Pace(1000, 0));
+        publisher.publish(new SimClient.Published("q/a", "large", QoS.AT_LEAST_ONCE, false, 20_000));
+        cluster.scheduler().runFor(10_000);
+        assertThat(queues.sum("timeouts")).isZero();
+
+        distant.client.setPace(Pace.STALLED);
+        expect(new Worker(1, QUEUE, 1, text -> true).client, "large");
+    }
+
+    @Test
+    void aMessageThatFindsNoRoomInTheWindowGoesToAnotherWorkerUncounted() {
+        start(1, properties("ack_timeout", "2s"));
+        Worker blocked = new Worker(1, QUEUE, 1, text -> false);
+        subscribe(blocked.client, "plain", QoS.AT_LEAST_ONCE);
+        publish("plain", 0, 1);
+        publish("q/a", 1, 2);
+        until("it is assigned", () -> queues.sum("in_flight") == 1);
+
+        Worker other = new Worker(1, QUEUE, 1, text -> true);
+        other.await(1);
+        assertThat(other.history()).containsExactly("m1#1");
+    }
+
+    @Test
+    void aRestartedOrderedQueueWaitsForASlowWorker() {
+        start(1, properties("order_by", "topic", "ack_timeout", "2s"));
+        Worker slow = new Worker(1, QUEUE, 16, text -> true);
+        slow.client.setPace(new Pace(1_000_000, 1000));
+        IntStream.range(0, 10).forEach(i -> publish("q/" + i, i, i + 1));
+        slow.await(1);
+        Worker other = new Worker(1, QUEUE, 16, text -> true);
+        queues.configure(properties("order_by", "topic", "ack_timeout", "3s"));
+
+        other.await(1);
+        assertThat(slow.received).hasSize(10);
     }
 
     @Test
