@@ -27,6 +27,7 @@ public interface Broadcast {
      * @param maxMessages how many may wait for one node
      * @param maxBytes the same in bytes
      * @param maxAge older ones are dropped
+     * @param bulkRate the bytes per second of this node's bulk transfers
      */
     record Terms(
             String clusterId,
@@ -35,7 +36,28 @@ public interface Broadcast {
             int batchSize,
             int maxMessages,
             long maxBytes,
-            Duration maxAge) {}
+            Duration maxAge,
+            long bulkRate) {
+        /** With the default rate. */
+        public Terms(
+                String clusterId,
+                Duration downTimeout,
+                boolean refusesAbsent,
+                int batchSize,
+                int maxMessages,
+                long maxBytes,
+                Duration maxAge) {
+            this(
+                    clusterId,
+                    downTimeout,
+                    refusesAbsent,
+                    batchSize,
+                    maxMessages,
+                    maxBytes,
+                    maxAge,
+                    ClusterTerms.DEFAULT_BULK_RATE);
+        }
+    }
 
     /**
      * Begins, or goes on with other terms and the peers that the network has now.

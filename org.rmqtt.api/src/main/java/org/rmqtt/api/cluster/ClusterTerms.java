@@ -18,6 +18,8 @@ import java.time.Duration;
  * @param minReplicas how many of them must have synced a message before it is acknowledged
  * @param drainsOnStop whether clients are sent to other nodes when the plug-in is stopped
  * @param stopGrace how long a node stays a member after the bundle of its listed plug-in has been stopped
+ * @param bulkRate the bytes per second that a node sends at most in bulk transfers
+ * @param backfillRate the bytes per second of backlogs that a node moves while no client waits for them
  */
 public record ClusterTerms(
         Duration downTimeout,
@@ -30,9 +32,17 @@ public record ClusterTerms(
         int replicas,
         int minReplicas,
         boolean drainsOnStop,
-        Duration stopGrace) {
+        Duration stopGrace,
+        long bulkRate,
+        long backfillRate) {
     /** The {@code Readiness} service of that plug-in has this property: the core asks it why there is no log. */
     public static final String READINESS = "rmqtt.cluster.log";
+
+    /** The default of {@code bulk_transfer_rate}. */
+    public static final long DEFAULT_BULK_RATE = 1L << 30;
+
+    /** The default of {@code backfill_rate}. */
+    public static final long DEFAULT_BACKFILL_RATE = 32L << 20;
 
     /** With two replicas, both of which are needed; clients stay when the plug-in is stopped. */
     public ClusterTerms(
@@ -80,5 +90,34 @@ public record ClusterTerms(
                 minReplicas,
                 drainsOnStop,
                 Duration.ZERO);
+    }
+
+    /** With the default rates. */
+    public ClusterTerms(
+            Duration downTimeout,
+            boolean closesOnIsolation,
+            boolean subscribeWaitsForAll,
+            Duration subscribeLimit,
+            Duration handoverLimit,
+            int batchSize,
+            int framesUnderWay,
+            int replicas,
+            int minReplicas,
+            boolean drainsOnStop,
+            Duration stopGrace) {
+        this(
+                downTimeout,
+                closesOnIsolation,
+                subscribeWaitsForAll,
+                subscribeLimit,
+                handoverLimit,
+                batchSize,
+                framesUnderWay,
+                replicas,
+                minReplicas,
+                drainsOnStop,
+                stopGrace,
+                DEFAULT_BULK_RATE,
+                DEFAULT_BACKFILL_RATE);
     }
 }

@@ -13,4 +13,10 @@ public interface PeerListener {
 
     /** The lane to a node is lost: frames that were sent may not have arrived. */
     void onLost(long toNode, int lane, String why);
+
+    /** More bytes of a frame from a node have arrived. Called a few times a second, and only while a frame takes that long. */
+    default void onReceiveProgress(long fromNode, int lane) {}
+
+    /** The same for a frame that this node has sent, as reported by its receiver. */
+    default void onSendProgress(long toNode, int lane) {}
 }

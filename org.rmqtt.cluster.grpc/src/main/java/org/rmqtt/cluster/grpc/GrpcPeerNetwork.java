@@ -1,5 +1,6 @@
 package org.rmqtt.cluster.grpc;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
 import io.grpc.Server;
 import io.grpc.ServerServiceDefinition;
@@ -271,7 +272,7 @@ final class GrpcPeerNetwork implements PeerNetwork, Handle {
                             Hello.of(settings, Hello.ANY_NODE).write(),
                             PeerNetworkFactory.DISCOVERY,
                             request,
-                            timeout.toMillis(),
+                            CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
                             status -> channel.shutdownNow()));
         }
         return responses;

@@ -60,7 +60,9 @@ final class InboundLanes implements ServerCallHandler<byte[], byte[]> {
         }
         call.sendHeaders(HelloCheck.answer());
         call.request(Math.max(2, window));
-        return new Frames(slot, key, call, Math.max(1, window / 4));
+        Frames frames = new Frames(slot, key, call, Math.max(1, window / 4));
+        FrameProgress.CURRENT.get().listen(frames::onProgress);
+        return frames;
     }
 
     /** Sends a frame back on a lane, with the number of frames that have been taken; false if the lane is not open. */
@@ -105,6 +107,15 @@ final class InboundLanes implements ServerCallHandler<byte[], byte[]> {
             this.key = key;
             this.call = call;
             this.batch = batch;
+        }
+
+        void onProgress() {
+            synchronized (slot) {
+                if (slot.current == call) {
+                    call.sendMessage(PeerCalls.reply(0));
+                    listener.get().onReceiveProgress(key.nodeId, key.lane);
+                }
+            }
         }
 
         @Override

@@ -140,10 +140,13 @@ final class OutboundLane {
                 }
                 underWay -= PeerCalls.count(message);
             }
+            peer.onData();
             feed();
             byte[] frame = PeerCalls.frame(message);
             if (frame != null) {
                 peer.listener().onReply(peer.nodeId(), number, frame);
+            } else if (PeerCalls.count(message) == 0) {
+                peer.listener().onSendProgress(peer.nodeId(), number);
             }
         }
 

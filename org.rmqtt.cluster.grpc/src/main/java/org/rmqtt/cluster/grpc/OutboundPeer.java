@@ -1,6 +1,8 @@
 package org.rmqtt.cluster.grpc;
 
+import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ClientStreamTracer;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
@@ -9,6 +11,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import org.rmqtt.api.cluster.PeerListener;
 
@@ -27,6 +31,20 @@ final class OutboundPeer {
 
     private PeerChannels channels;
     private boolean closed;
+    /** Whether anything has arrived on these connections since the last probe was sent. */
+    private volatile boolean hasData;
+
+    private final CallOptions traced = CallOptions.DEFAULT.withStreamTracerFactory(new ClientStreamTracer.Factory() {
+        @Override
+        public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {
+            return new ClientStreamTracer() {
+                @Override
+                public void inboundWireSize(long bytes) {
+                    onData();
+                }
+            };
+        }
+    });
 
     OutboundPeer(GrpcPeerNetwork network, long nodeId, String address) {
         this.network = network;
@@ -128,7 +146,14 @@ final class OutboundPeer {
 
     void later(Runnable task, int attempt) {
         long pause = Math.min(FIRST_PAUSE_MILLIS << Math.min(attempt, 10), LONGEST_PAUSE_MILLIS);
-        network.schedule(task, pause);
+        network.schedule(task, ThreadLocalRandom.current().nextLong(pause / 2, pause + 1));
+    }
+
+    /** The node may be slow, but it is not silent. A reconnect would send all frames in flight again. */
+    void onData() {
+        if (!hasData) {
+            hasData = true;
+        }
     }
 
     // ---- the channels
@@ -159,11 +184,12 @@ final class OutboundPeer {
                 return;
             }
         }
+        hasData = false;
         ManagedChannel asked = channels().control();
         call(asked, "", new byte[0], PROBE_DEADLINE_MILLIS).whenComplete((answer, failure) -> {
             boolean silent = failure instanceof io.grpc.StatusRuntimeException status
                     && status.getStatus().getCode() == Status.Code.DEADLINE_EXCEEDED;
-            if (silent && asked == channels().control()) {
+            if (silent && !hasData && asked == channels().control()) {
                 network.refusals().debug(label(), "unresponsive; reconnecting");
                 reconnect();
             }
@@ -188,7 +214,7 @@ final class OutboundPeer {
     // ---- questions
 
     CompletionStage<byte[]> ask(String subject, byte[] question) {
-        ManagedChannel current = channels().control();
+        ManagedChannel current = channels().ofRequest(question.length);
         current.resetConnectBackoff();
         return call(
                 current, subject, question, network.settings().clientTimeout().toMillis());
@@ -200,7 +226,7 @@ final class OutboundPeer {
                 hello(),
                 subject,
                 question,
-                deadlineMillis,
+                traced.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS),
                 status -> onLaneClosed(status, OutboundLane.describe(status), false));
     }
 }

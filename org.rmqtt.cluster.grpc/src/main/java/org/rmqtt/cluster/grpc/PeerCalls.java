@@ -46,7 +46,7 @@ final class PeerCalls {
     }
 
     /**
-     * What goes back on a lane.
+     * What goes back on a lane. A count of 0 without a frame says that a part of a frame has arrived.
      *
      * @param frames how many frames have been taken since the last time
      * @param frame a frame, or nothing

@@ -6,7 +6,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.rmqtt.api.cluster.NotListedException;
 
@@ -19,11 +18,10 @@ final class PeerRequests {
             Metadata hello,
             String subject,
             byte[] question,
-            long deadlineMillis,
+            CallOptions options,
             Consumer<Status> onFailure) {
         CompletableFuture<byte[]> result = new CompletableFuture<>();
-        ClientCall<byte[], byte[]> call =
-                on.newCall(PeerCalls.ASK, CallOptions.DEFAULT.withDeadlineAfter(deadlineMillis, TimeUnit.MILLISECONDS));
+        ClientCall<byte[], byte[]> call = on.newCall(PeerCalls.ASK, options);
         hello.put(Hello.SUBJECT, subject);
         call.start(
                 new ClientCall.Listener<>() {

@@ -150,6 +150,7 @@ final class Transports {
                 .channelType(serverType)
                 .directExecutor()
                 .intercept(check)
+                .addStreamTracerFactory(FrameProgress.FACTORY)
                 .addService(service)
                 .flowControlWindow(FLOW_WINDOW_BYTES)
                 .maxInboundMessageSize(MOST_BYTES)

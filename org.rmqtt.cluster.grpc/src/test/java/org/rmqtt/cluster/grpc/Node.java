@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.rmqtt.api.cluster.PeerListener;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Handle;
@@ -27,6 +28,8 @@ final class Node implements PeerListener, AutoCloseable {
     final List<Integer> frames = new CopyOnWriteArrayList<>();
     final List<String> replies = new CopyOnWriteArrayList<>();
     final List<String> events = new CopyOnWriteArrayList<>();
+    final AtomicInteger sendProgress = new AtomicInteger();
+    final AtomicInteger receiveProgress = new AtomicInteger();
     final Semaphore mayTake = new Semaphore(Integer.MAX_VALUE / 2);
 
     Node(Settings settings) throws IOException {
@@ -70,6 +73,16 @@ final class Node implements PeerListener, AutoCloseable {
     @Override
     public void onLost(long toNode, int lane, String why) {
         events.add("lost " + toNode + "/" + lane);
+    }
+
+    @Override
+    public void onSendProgress(long toNode, int lane) {
+        sendProgress.incrementAndGet();
+    }
+
+    @Override
+    public void onReceiveProgress(long fromNode, int lane) {
+        receiveProgress.incrementAndGet();
     }
 
     /** Sends a frame as soon as the lane takes it. */

@@ -6,13 +6,18 @@ import static org.rmqtt.test.support.Await.until;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.cluster.CommandLog.Failure;
+import org.rmqtt.cluster.raft.formation.Greeting;
+import org.rmqtt.cluster.raft.server.Submitter;
 
 /** What the log says of a command is true, also when the leader's server closes while commands are appended. */
 @Tag("long")
@@ -88,6 +93,32 @@ class OutcomesTest {
                             .filter(command -> !command.equals("last") && !flow.failures.containsKey(command))
                             .map(Integer::valueOf))
                     .isSorted();
+        }
+    }
+
+    @Test
+    void aProposalOnASlowLinkIsNotGivenUpWhileTheLeaderAnswers() {
+        try (Cluster cluster = new Cluster(folder, 2).withSteadyLeader()) {
+            cluster.extra.put("raft_grpc__timeout", "60s");
+            cluster.startAll().awaitLogs();
+            Member follower = cluster.follower();
+            follower.commit("first");
+            AtomicInteger probes = new AtomicInteger();
+            cluster.leader().network.answerLater(Submitter.SUBJECT, proposal -> new CompletableFuture<>());
+            // the first probe times out
+            cluster.leader()
+                    .network
+                    .answerLater(
+                            Greeting.SUBJECT,
+                            probe -> probe.bytes().length > 0 || probes.incrementAndGet() == 1
+                                    ? new CompletableFuture<>()
+                                    : CompletableFuture.completedFuture(new byte[1]));
+
+            CompletableFuture<Failure> failure = new CompletableFuture<>();
+            follower.log.submit(new byte[1], failure::complete);
+            until("the follower keeps probing", () -> probes.get() >= 3 || failure.isDone());
+
+            assertThat(failure).isNotDone();
         }
     }
 }

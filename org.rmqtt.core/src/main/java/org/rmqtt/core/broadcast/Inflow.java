@@ -74,14 +74,15 @@ final class Inflow {
             return;
         }
         if (frame.getNumber() <= last) {
-            acknowledge(reply);
+            acknowledge(reply, frame.getProbe());
             return;
         }
         last++;
         Ticket ticket = Ticket.relayed();
         open.add(ticket);
         ticket.add();
-        ticket.whenDone(() -> acknowledge(reply));
+        long probe = frame.getProbe();
+        ticket.whenDone(() -> acknowledge(reply, probe));
         for (RelayedProto each : frame.getMessagesList()) {
             try {
                 take(each, ticket);
@@ -102,13 +103,14 @@ final class Inflow {
         ticket.settle();
     }
 
-    private void acknowledge(Consumer<byte[]> reply) {
+    private void acknowledge(Consumer<byte[]> reply, long probe) {
         while (!open.isEmpty() && open.peek().isDone()) {
             open.poll();
         }
         reply.accept(RelayProto.newBuilder()
                 .setStream(stream)
                 .setNumber(last - open.size())
+                .setGap(probe > last)
                 .build()
                 .toByteArray());
     }

@@ -92,7 +92,7 @@ final class Leftovers {
         PeerHub hub = host.cluster().hub();
         Ticket ticket = Ticket.relayed();
         ticket.add();
-        ticket.whenDone(() -> link.acknowledge(frame.number));
+        ticket.whenDone(() -> link.acknowledge(frame.number, false));
         for (PeerLink.Item item : frame.items) {
             if (item.group() == 0) {
                 hub.lanes(link.loop()).forward(item.message(), peer, hub.applied(), ticket, true);

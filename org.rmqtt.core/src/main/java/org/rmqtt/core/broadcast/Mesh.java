@@ -22,6 +22,7 @@ import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.core.client.LoopContexts;
 import org.rmqtt.core.delivery.BroadcastGroups;
 import org.rmqtt.core.delivery.SharedPick;
+import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.wire.AnnouncementProto;
@@ -43,6 +44,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
     final Inventory inventory;
     final ClientTurns turns;
     final SessionGiver giver;
+    final TransferRate bulkRate;
     private final LongFunction<PeerNode.Known> known;
     private final Map<Long, PeerNode> peers = new ConcurrentSkipListMap<>();
     private final Set<PeerNode> flushing = new HashSet<>();
@@ -63,6 +65,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
         this.known = known;
         turns = new ClientTurns(host.thread());
         giver = new SessionGiver(this);
+        bulkRate = new TransferRate(host.env(), () -> terms().bulkRate());
         update(terms);
         RetainedMessages retained = host.services().retained();
         retained.replicate(host.id());
@@ -305,7 +308,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
         withFrame(fromNode, bytes, (peer, frame) -> {
             PeerLink link = peer.link();
             if (frame.getStream() == link.stream) {
-                link.acknowledge(frame.getNumber());
+                link.acknowledge(frame.getNumber(), !frame.hasGap() || frame.getGap());
             }
         });
     }

@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.zip.CRC32C;
 import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
@@ -26,6 +25,7 @@ import org.rmqtt.api.packet.PropertySet;
 import org.rmqtt.api.packet.PubAck;
 import org.rmqtt.core.client.InnerConnection;
 import org.rmqtt.core.client.LoopContexts;
+import org.rmqtt.core.flow.LossDetector;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
@@ -42,7 +42,6 @@ final class PeerLink extends InnerConnection {
     private static final long WINDOW_BYTES = 8L << 20;
     private static final int FRAME_BYTES = 1 << 20;
     private static final int MOST_MARK = 268_435_455;
-    private static final long RESEND_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     /** Takes frames to the node. */
     interface Carrier {
@@ -57,6 +56,9 @@ final class PeerLink extends InnerConnection {
     static final class Frame {
         final long number;
         final List<Item> items = new ArrayList<>();
+        /** In a loss probe, the number of the last frame that was sent before it. */
+        long probe;
+
         private int bytes;
         private boolean isSealed;
 
@@ -71,6 +73,7 @@ final class PeerLink extends InnerConnection {
     private final OwnNode host;
     private final Broadcast.Terms terms;
     private final Carrier carrier;
+    private final LossDetector loss;
     private final CompletableFuture<Void> opened = new CompletableFuture<>();
     private final Deque<Frame> sent = new ArrayDeque<>();
     private final Deque<Frame> unsent = new ArrayDeque<>();
@@ -91,6 +94,7 @@ final class PeerLink extends InnerConnection {
         this.stream = host.env().randomLong();
         this.terms = terms;
         this.carrier = carrier;
+        this.loss = new LossDetector(host.env());
         connect(
                 gate,
                 new Connect(
@@ -165,10 +169,20 @@ final class PeerLink extends InnerConnection {
             isFlowing = flows;
             if (isConnected()) {
                 queue = session().outbound().feed().view();
-                send(host.env().nanoTime() - progressNanos > RESEND_NANOS);
+                probeIfStalled();
+                send(false);
             }
             endFlushes();
         });
+    }
+
+    /** The probe repeats the last acknowledged frame without its messages, which every release acknowledges. */
+    private void probeIfStalled() {
+        if (isFlowing && !sent.isEmpty() && loss.startsProbe(host.env().nanoTime() - progressNanos)) {
+            Frame probe = new Frame(sent.getFirst().number - 1);
+            probe.probe = sent.getLast().number;
+            carrier.carry(this, probe, true);
+        }
     }
 
     /** The carrier takes frames again; {@code anew} if it may have lost some. */
@@ -177,7 +191,7 @@ final class PeerLink extends InnerConnection {
     }
 
     /** The node has taken all frames up to one. */
-    void acknowledge(long upTo) {
+    void acknowledge(long upTo, boolean mayHaveGap) {
         onLoop(() -> {
             // the window opens afterwards, so that the session sends a frame and not one for each
             isAcknowledging = true;
@@ -188,12 +202,13 @@ final class PeerLink extends InnerConnection {
             }
             isAcknowledging = false;
             goOn();
-            send(false);
+            send(loss.isLoss(mayHaveGap));
             endFlushes();
         });
     }
 
     private void settle(Frame frame) {
+        loss.onProgress();
         progressNanos = host.env().nanoTime();
         acknowledged += frame.items.size();
         bytes -= frame.bytes;
@@ -243,11 +258,15 @@ final class PeerLink extends InnerConnection {
     }
 
     private void send(boolean anew) {
+        if (anew) {
+            loss.onRetransmit();
+        }
         while (anew && !sent.isEmpty()) {
             unsent.addFirst(sent.pollLast());
         }
         while (isFlowing && !unsent.isEmpty() && carrier.carry(this, unsent.peek(), sent.isEmpty())) {
-            progressNanos = sent.isEmpty() ? host.env().nanoTime() : progressNanos;
+            progressNanos =
+                    sent.isEmpty() && !unsent.peek().isSealed ? host.env().nanoTime() : progressNanos;
             unsent.peek().isSealed = true;
             sent.add(unsent.poll());
         }

@@ -11,8 +11,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.rmqtt.api.cluster.Broadcast;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.memory.PeerLimit;
@@ -53,6 +53,7 @@ final class PeerNode {
     final CompletableFuture<Void> met = new CompletableFuture<>();
 
     private final Mesh mesh;
+    private final PeerRequests requests;
     private final OwnNode host;
     private final Inventory.Reader untold;
     private final Untold<Boolean> retained;
@@ -79,6 +80,7 @@ final class PeerNode {
         this.mesh = mesh;
         this.host = mesh.host;
         this.id = id;
+        requests = new PeerRequests(mesh, id);
         announced = known.announced;
         inflow = known.inflow;
         announcer = new Teller(host.env(), host.thread(), this::hasNews, this::announce);
@@ -137,26 +139,36 @@ final class PeerNode {
 
     /** Asks; completes on the thread, with null if there is no answer in time. */
     CompletableFuture<ResponseProto> ask(RequestProto.Builder request, long millis) {
-        return host.env()
-                .failOnTimeout(
-                        mesh.network
-                                .ask(id, Broadcast.PLUGIN, request.build().toByteArray())
-                                .toCompletableFuture(),
-                        millis)
-                .handleAsync(
-                        (bytes, failure) -> {
-                            try {
-                                return bytes == null || isClosed ? null : ResponseProto.parseFrom(bytes);
-                            } catch (InvalidProtocolBufferException e) {
-                                LOG.error("Cannot parse a response from node {}: {}", id, e.getMessage());
-                                return null;
-                            }
-                        },
-                        host.thread());
+        return parse(host.env().failOnTimeout(requests.send(request.build()), millis));
+    }
+
+    private CompletableFuture<ResponseProto> parse(CompletableFuture<byte[]> response) {
+        return response.handleAsync(
+                (bytes, failure) -> {
+                    try {
+                        return bytes == null || isClosed ? null : ResponseProto.parseFrom(bytes);
+                    } catch (InvalidProtocolBufferException e) {
+                        LOG.error("Cannot parse a response from node {}: {}", id, e.getMessage());
+                        return null;
+                    }
+                },
+                host.thread());
     }
 
     CompletableFuture<ResponseProto> ask(RequestProto.Builder request) {
-        return ask(request, mesh.terms().downTimeout().toMillis());
+        return parse(requests.send(request.build(), () -> false));
+    }
+
+    /**
+     * A step of a transfer, which would start over after a timeout. It therefore waits while the node answers other requests.
+     *
+     * @param bulkBytes its expected size if it is paced as a bulk transfer, and otherwise 0
+     */
+    CompletableFuture<ResponseProto> transfer(RequestProto.Builder request, int bulkBytes) {
+        Supplier<CompletableFuture<ResponseProto>> exchange = () -> isFailing || isClosed
+                ? CompletableFuture.completedFuture(null)
+                : parse(requests.send(request.build(), () -> !isFailing && !isClosed));
+        return bulkBytes == 0 ? exchange.get() : requests.paced(bulkBytes, exchange);
     }
 
     static RequestProto.Builder request(RequestProto.Kind kind) {
@@ -285,7 +297,7 @@ final class PeerNode {
                             request.addRetained(copy);
                         }
                     }
-                    return ask(request);
+                    return transfer(request, isAll ? 0 : request.build().getSerializedSize());
                 })
                 .handle((answer, unreadable) -> {
                     if (answer == null) {
@@ -356,7 +368,8 @@ final class PeerNode {
         RelayProto.Builder relay = RelayProto.newBuilder()
                 .setStream(from.stream)
                 .setNumber(frame.number)
-                .setOldest(isOldest);
+                .setOldest(isOldest)
+                .setProbe(frame.probe);
         for (PeerLink.Item item : frame.items) {
             Message message = item.message();
             RelayedProto.Builder relayed = RelayedProto.newBuilder()

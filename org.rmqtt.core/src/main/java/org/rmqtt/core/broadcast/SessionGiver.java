@@ -181,6 +181,10 @@ final class SessionGiver {
         }
         leaving.askedNanos = host.env().nanoTime();
         if (leaving.parts != null) {
+            // the taker's other sessions wait for their turn
+            frozen.values().stream()
+                    .filter(each -> each.taker == leaving.taker && each.parts != null)
+                    .forEach(each -> each.askedNanos = leaving.askedNanos);
             return CompletableFuture.completedFuture(
                     ResponseProto.newBuilder().setPart(leaving.parts.next()).build());
         }

@@ -15,7 +15,8 @@ import org.rmqtt.wire.codec.WireMessages;
 
 /** The content of a session in parts that fit into frames, and back. */
 final class SessionParts {
-    private static final int MAX_PART_BYTES = 512 * 1024;
+    /** The first part is not paced, so that a small session does not wait behind large ones. */
+    private static final int FIRST_PART_BYTES = 16 * 1024;
 
     private SessionParts() {}
 
@@ -26,7 +27,7 @@ final class SessionParts {
         int size = 0;
         for (SessionContent.Entry entry : content.entries()) {
             QueuedProto queued = encode(entry);
-            if (size > 0 && size + queued.getMessage().size() > MAX_PART_BYTES) {
+            if (size > 0 && size + queued.getMessage().size() > maxBytes(parts)) {
                 parts.add(part.build());
                 part = part(clientId, epoch, content);
                 size = 0;
@@ -37,7 +38,7 @@ final class SessionParts {
         for (SessionContent.Owed owed : content.retained()) {
             OwedRetainedProto.Builder group = encode(owed);
             for (String topic : owed.topics()) {
-                if (size > MAX_PART_BYTES) {
+                if (size > maxBytes(parts)) {
                     parts.add(part.addRetained(group).build());
                     part = part(clientId, epoch, content);
                     group = encode(owed);
@@ -50,6 +51,10 @@ final class SessionParts {
         }
         parts.add(part.setLast(last).build());
         return parts;
+    }
+
+    private static int maxBytes(List<SessionPartProto> earlier) {
+        return earlier.isEmpty() ? FIRST_PART_BYTES : PeerRequests.CHUNK_BYTES;
     }
 
     /** What is owed, without its topics. */

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.env.Backoff;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionContent;
@@ -49,7 +50,8 @@ final class SessionTaker implements SessionFetcher {
     /** So many clients at a time make this node ask others. The rest are bounded by the listeners. */
     private static final int AT_ONCE = 128;
 
-    private static final int MOST_PAUSE_MILLIS = 50;
+    private static final int FIRST_RETRY_MILLIS = 25;
+    private static final int MAX_RETRY_MILLIS = 500;
 
     private final Mesh mesh;
     private final OwnNode host;
@@ -86,7 +88,8 @@ final class SessionTaker implements SessionFetcher {
     public CompletionStage<Runnable> fetch(String clientId, boolean cleanStart) {
         CompletableFuture<Runnable> result = new CompletableFuture<>();
         long deadline = host.env().nanoTime() + 2 * mesh.terms().downTimeout().toNanos();
-        host.thread().execute(() -> attempt(clientId, cleanStart, deadline, result));
+        Backoff backoff = new Backoff(host.env(), FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
+        host.thread().execute(() -> attempt(clientId, cleanStart, deadline, backoff, result));
         return result;
     }
 
@@ -95,7 +98,8 @@ final class SessionTaker implements SessionFetcher {
         host.thread().execute(() -> mesh.told().thenRunAsync(then, loop::execute));
     }
 
-    private void attempt(String clientId, boolean cleanStart, long deadline, CompletableFuture<Runnable> result) {
+    private void attempt(
+            String clientId, boolean cleanStart, long deadline, Backoff backoff, CompletableFuture<Runnable> result) {
         mesh.turns.take(clientId).thenAccept(turn -> (cleanStart ? endElsewhere(clientId) : resume(clientId, deadline))
                 .whenCompleteAsync(
                         (isDone, failure) -> {
@@ -114,9 +118,9 @@ final class SessionTaker implements SessionFetcher {
                             } else {
                                 host.thread()
                                         .schedule(
-                                                () -> attempt(clientId, cleanStart, deadline, result),
-                                                1 + host.env().randomInt(MOST_PAUSE_MILLIS),
-                                                TimeUnit.MILLISECONDS);
+                                                () -> attempt(clientId, cleanStart, deadline, backoff, result),
+                                                backoff.nextNanos(),
+                                                TimeUnit.NANOSECONDS);
                             }
                         },
                         host.thread()));
@@ -296,14 +300,18 @@ final class SessionTaker implements SessionFetcher {
         }
 
         private CompletableFuture<Void> copy() {
-            return giver.ask(PeerNode.request(RequestProto.Kind.CONTENT)
-                            .setMove(number)
-                            .addAllUnflushed(unflushed))
-                    .thenCompose(answer -> {
-                        require(answer != null && !answer.getRefused());
-                        parts.add(answer.getPart());
-                        return answer.getPart().getLast() ? CompletableFuture.completedFuture(null) : copy();
-                    });
+            int bulkBytes = parts.isEmpty()
+                    ? 0
+                    : Math.max(
+                            PeerRequests.CHUNK_BYTES,
+                            parts.get(parts.size() - 1).getSerializedSize());
+            RequestProto.Builder request =
+                    PeerNode.request(RequestProto.Kind.CONTENT).setMove(number).addAllUnflushed(unflushed);
+            return giver.transfer(request, bulkBytes).thenCompose(answer -> {
+                require(answer != null && !answer.getRefused());
+                parts.add(answer.getPart());
+                return answer.getPart().getLast() ? CompletableFuture.completedFuture(null) : copy();
+            });
         }
 
         private CompletableFuture<?> keep() {

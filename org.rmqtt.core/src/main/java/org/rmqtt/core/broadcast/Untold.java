@@ -10,7 +10,6 @@ final class Untold<V> {
     private static final int MOST_BEYOND_FIRST = 1_000_000;
 
     private static final int BATCH_KEYS = 4096;
-    private static final int BATCH_BYTES = 1 << 20;
 
     private final Runnable wake;
     private Map<String, V> changes = new LinkedHashMap<>();
@@ -56,7 +55,7 @@ final class Untold<V> {
 
     /** Gives away the oldest, without a lock, to a taker that tells their bytes; whether that were all. */
     boolean take(ToIntBiFunction<String, V> taker) {
-        for (int keys = 0, bytes = 0; keys < BATCH_KEYS && bytes < BATCH_BYTES; keys++) {
+        for (int keys = 0, bytes = 0; keys < BATCH_KEYS && bytes < PeerRequests.CHUNK_BYTES; keys++) {
             Map.Entry<String, V> next = poll();
             if (next == null) {
                 return true;

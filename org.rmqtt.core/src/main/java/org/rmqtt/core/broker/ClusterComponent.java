@@ -74,7 +74,9 @@ public final class ClusterComponent {
                 new PeerSettings(
                         terms.batchSize(),
                         terms.framesUnderWay(),
-                        terms.downTimeout().toNanos()),
+                        terms.downTimeout().toNanos(),
+                        terms.bulkRate(),
+                        terms.backfillRate()),
                 new ReplicaPolicy(terms.replicas(), terms.minReplicas()),
                 terms.drainsOnStop()));
     }

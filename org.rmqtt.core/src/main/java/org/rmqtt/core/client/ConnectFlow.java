@@ -311,11 +311,13 @@ final class ConnectFlow {
         } else if (fetcher == null || connection.info().isInner()) {
             checkSession();
         } else {
+            long fetchNanos = client.context().env().nanoTime();
             PluginAnswers.on(
                     connection.loop(),
                     fetcher.fetch(info.clientId(), connect.cleanStart() && !refusesTakeover()),
                     done -> {
                         fetched = done;
+                        sessionClaim.onFetched(fetchNanos);
                         if (closed) {
                             done.run();
                         } else {

@@ -77,6 +77,13 @@ final class SessionClaim {
         return flow.resumes() && !wasLeftBehind && services().cluster().isLeftBehind(flow.name());
     }
 
+    /** A transfer in a broadcast cluster claims the session itself. However long it has taken, that is no newer connection. */
+    void onFetched(long startNanos) {
+        if (!arrival.isStale(startNanos)) {
+            seenIndex = services().cluster().appliedIndex();
+        }
+    }
+
     /** Submits the claim in its turn. The reservation in the state budget is released with the reply. */
     void submit(ClientInfo info, long reserved) {
         reservedBytes = reserved;

@@ -3,6 +3,7 @@ package org.rmqtt.core.cluster;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -13,12 +14,14 @@ import java.util.function.LongSupplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.peer.RetainedCopies;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.ItemProto;
+import org.rmqtt.wire.RetainedProto;
 import org.rmqtt.wire.RetainedRepairProto;
 import org.rmqtt.wire.RetainedWatermarksProto;
 
@@ -41,6 +44,10 @@ final class RetainedRepair {
     private final @Nullable NodeRef peer;
     private final LongSupplier requests;
     private final Consumer<RetainedRepair> onEnd;
+
+    private final BulkWindow window;
+    /** Chunks that wait for the window or are in flight. Their lane retransmits them, so they need no timeout. */
+    private int pendingChunks;
 
     private boolean usesOffers;
     private List<String> topics = List.of();
@@ -67,6 +74,7 @@ final class RetainedRepair {
         this.peer = hub.peer(node);
         this.requests = requests;
         this.onEnd = onEnd;
+        this.window = hub.lanes(loop).bulkWindow(node);
     }
 
     void start(boolean peerUnderstandsOffers, RetainedWatermarksProto current) {
@@ -88,11 +96,16 @@ final class RetainedRepair {
     }
 
     private void watch() {
-        if (peer == null || !peer.equals(hub.peer(node)) || hub.env().nanoTime() - progressNanos > TIMEOUT_NANOS) {
+        boolean isStalled = pendingChunks == 0 && hub.env().nanoTime() - progressNanos > TIMEOUT_NANOS;
+        if (hasPeerGone() || isStalled) {
             end();
         } else if (!isEnded) {
             loop.schedule(this::watch, CHECK_MILLIS, TimeUnit.MILLISECONDS);
         }
+    }
+
+    private boolean hasPeerGone() {
+        return peer == null || !peer.equals(hub.peer(node)) || window.isClosed();
     }
 
     /** Whether the peer has been sent everything that this node had at the start. */
@@ -115,11 +128,45 @@ final class RetainedRepair {
     private void ask(RetainedRepairProto.Builder step, Consumer<List<Integer>> onReply) {
         request = requests.getAsLong();
         awaitedReply = onReply;
-        send(ItemProto.newBuilder().setRetainedRepair(step.setRequest(request)));
+        ItemProto item = ItemProto.newBuilder()
+                .setRetainedRepair(step.setRequest(request))
+                .build();
+        whenReady(() -> sendChunk(List.of(item)));
     }
 
-    private void send(ItemProto.Builder item) {
-        hub.lanes(loop).send(node, item.build());
+    private void whenReady(Runnable sender) {
+        pendingChunks++;
+        window.whenReady(() -> {
+            pendingChunks--;
+            progressNanos = hub.env().nanoTime();
+            if (!isEnded && !hasPeerGone()) {
+                sender.run();
+            }
+        });
+    }
+
+    private void sendChunk(List<ItemProto> items) {
+        if (items.isEmpty()) {
+            return;
+        }
+        pendingChunks++;
+        Runnable release = window.onSent(
+                items.stream().mapToLong(ItemProto::getSerializedSize).sum());
+        int last = items.size() - 1;
+        items.subList(0, last).forEach(item -> hub.lanes(loop).send(node, item));
+        hub.lanes(loop)
+                .send(
+                        node,
+                        items.get(last),
+                        applied -> loop.execute(() -> {
+                            pendingChunks--;
+                            progressNanos = hub.env().nanoTime();
+                            release.run();
+                        }));
+    }
+
+    private static ItemProto item(RetainedProto change) {
+        return ItemProto.newBuilder().setRetained(change).build();
     }
 
     void onReply(RetainedRepairProto reply) {
@@ -166,8 +213,7 @@ final class RetainedRepair {
                             .map(offered::get)
                             .toList()));
         } else {
-            step.getRemovalsList()
-                    .forEach(removal -> send(ItemProto.newBuilder().setRetained(removal)));
+            sendChunk(step.getRemovalsList().stream().map(RetainedRepair::item).toList());
             loop.schedule(() -> transfer(offered), PAUSE_MILLIS, TimeUnit.MILLISECONDS);
         }
     }
@@ -188,8 +234,7 @@ final class RetainedRepair {
             // a task of its own, so that a failure in it reaches the loop instead of a future
             var unused = read.whenComplete((found, failure) -> loop.execute(() -> {
                 if (failure == null) {
-                    send(batch, found);
-                    transfer(slots, from + batch.size());
+                    whenReady(() -> send(batch.iterator(), found, () -> transfer(slots, from + batch.size())));
                 } else {
                     end();
                 }
@@ -203,13 +248,22 @@ final class RetainedRepair {
         }
     }
 
-    private void send(List<RetainedSlot> batch, Map<String, Message> found) {
-        progressNanos = hub.env().nanoTime();
-        for (RetainedSlot slot : batch) {
-            RetainedMessages.Copy copy = retained.copy(slot.topic(), found.get(slot.topic()));
+    private void send(Iterator<RetainedSlot> slots, Map<String, Message> found, Runnable done) {
+        List<ItemProto> chunk = new ArrayList<>();
+        for (int room = window.chunkBytes(); room > 0 && slots.hasNext(); ) {
+            String topic = slots.next().topic();
+            RetainedMessages.Copy copy = retained.copy(topic, found.get(topic));
             if (copy != null) {
-                send(ItemProto.newBuilder().setRetained(RetainedCopies.encode(copy)));
+                ItemProto item = item(RetainedCopies.encode(copy));
+                chunk.add(item);
+                room -= item.getSerializedSize();
             }
+        }
+        sendChunk(chunk);
+        if (slots.hasNext()) {
+            whenReady(() -> send(slots, found, done));
+        } else {
+            done.run();
         }
     }
 }

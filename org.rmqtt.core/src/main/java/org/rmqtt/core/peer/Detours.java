@@ -233,6 +233,18 @@ final class Detours implements PeerListener {
     // ---- the state of connections
 
     @Override
+    public void onReceiveProgress(long fromNode, int lane) {
+        listener.onReceiveProgress(fromNode, lane);
+    }
+
+    @Override
+    public void onSendProgress(long toNode, int lane) {
+        // the direct link works, and a detour would send the frame again
+        way(toNode).missedDirectly.set(0);
+        listener.onSendProgress(toNode, lane);
+    }
+
+    @Override
     public void onReady(long toNode, int lane, boolean opened) {
         if (lane == LANE) {
             ways.forEach((node, way) -> {

@@ -31,6 +31,10 @@ final class Frame {
     long stream;
     boolean settles;
     long retainedDeferred;
+    /** In a loss probe, the number of the last item that was sent before it. */
+    long probe;
+    /** False if an acknowledgement says that nothing is missing. */
+    boolean mayHaveGap = true;
 
     /** The items in this range are accepted too, unless they are {@linkplain #isParked parked}; 0 if there is no range. */
     long rangeFirst;
@@ -114,6 +118,8 @@ final class Frame {
                 case FrameProto.RANGE_LAST_FIELD_NUMBER -> rangeLast = in.readInt64();
                 case FrameProto.PARKED_FIELD_NUMBER -> readParked(in);
                 case FrameProto.RETAINED_DEFERRED_FIELD_NUMBER -> retainedDeferred = in.readInt64();
+                case FrameProto.PROBE_FIELD_NUMBER -> probe = in.readInt64();
+                case FrameProto.GAP_FIELD_NUMBER -> mayHaveGap = in.readBool();
                 case FrameProto.ITEMS_FIELD_NUMBER -> found(in);
                 default -> in.skipField(tag);
             }

@@ -51,7 +51,7 @@ final class FrameInbox {
     void onReply(long fromNode, int lane, byte[] bytes) {
         Frame frame = read(fromNode, lane, bytes);
         int loop = PeerHub.loopOf(lane);
-        if (frame != null && (frame.acknowledged > 0 || frame.rangeLast > 0) && loop < lanes.length) {
+        if (frame != null && loop < lanes.length) {
             NodeRef sender = new NodeRef(fromNode, frame.senderIncarnation);
             LaneSet set = lanes[loop];
             set.loop().execute(() -> set.onAcknowledged(sender, lane, frame));

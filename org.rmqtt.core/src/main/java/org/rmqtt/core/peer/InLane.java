@@ -45,6 +45,7 @@ final class InLane {
     private long acknowledged;
     private long marked;
     private boolean isYielding;
+    private boolean hasGap;
     private boolean ackScheduled;
     private boolean parkingScheduled;
 
@@ -171,6 +172,7 @@ final class InLane {
             return;
         }
         if (upTo <= last) {
+            hasGap = frame.probe > last;
             scheduleAck();
             return;
         }
@@ -290,7 +292,11 @@ final class InLane {
 
     private void acknowledge(List<Long> parkedItems) {
         long accepted = accepted();
-        FrameProto.Builder ack = FrameProto.newBuilder().setStream(stream).setAcknowledged(accepted);
+        FrameProto.Builder ack = FrameProto.newBuilder()
+                .setStream(stream)
+                .setAcknowledged(accepted)
+                .setGap(hasGap);
+        hasGap = false;
         if (!parked.isEmpty() && reported < passed) {
             ack.setRangeFirst(reported + 1).setRangeLast(passed).addAllParked(parkedItems);
         }

@@ -20,6 +20,7 @@ import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.routing.Share;
@@ -71,6 +72,7 @@ public final class LaneSet implements Forwarder {
     private final RoomReports rooms;
     private final ItemIntake intake;
     private final RetainedQuorum retainedQuorum;
+    private final BulkWindows bulkWindows;
 
     /** What commands have changed, in their order; the rest of the one that the loop has come to is in the next three. */
     private final Queue<Moves> untold = new ConcurrentLinkedQueue<>();
@@ -108,6 +110,7 @@ public final class LaneSet implements Forwarder {
         this.kept = new KeptPicks(hub.env(), counters);
         this.rooms = new RoomReports(this, hub);
         this.retainedQuorum = new RetainedQuorum(this, hub);
+        this.bulkWindows = new BulkWindows(hub, delivery.loop());
         this.intake = new ItemIntake(this, rerouting, hub, counters);
     }
 
@@ -223,10 +226,15 @@ public final class LaneSet implements Forwarder {
 
     /** Sends something that is no message; it is not dropped when the lane is full. */
     public void send(long nodeId, ItemProto item) {
+        send(nodeId, item, null);
+    }
+
+    /** The same, with a callback for its acknowledgement. */
+    public void send(long nodeId, ItemProto item, @Nullable LongConsumer taken) {
         assert loop().isInside();
         NodeRef peer = hub.peer(nodeId);
         if (peer != null) {
-            add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null));
+            add(lane(peer), new Outgoing(item.toByteArray(), item.getIndex(), null, null, null, false, null, taken));
         }
     }
 
@@ -253,6 +261,17 @@ public final class LaneSet implements Forwarder {
     public void sendContents(long nodeId, ItemProto item, LongConsumer taken) {
         assert loop().isInside();
         sendAside(contents, PeerHub.CONTENT_LANES, nodeId, item, taken);
+    }
+
+    /** Makes a round trip on the replication connection, behind what has been sent so far. It does not wait for a disk. */
+    public void ping(long nodeId, Runnable answered) {
+        sendContents(nodeId, Items.QUESTION, applied -> answered.run());
+    }
+
+    /** The window for bulk transfers to the current incarnation of a node; a closed one if the node is not up. */
+    public BulkWindow bulkWindow(long nodeId) {
+        assert loop().isInside();
+        return bulkWindows.of(nodeId);
     }
 
     private void sendAside(Map<Long, OutLane> lanes, int numbers, long nodeId, ItemProto item, LongConsumer taken) {
@@ -483,10 +502,18 @@ public final class LaneSet implements Forwarder {
         }
     }
 
+    void onSendProgress(long nodeId, int number) {
+        OutLane lane = lanes(number).get(nodeId);
+        if (lane != null) {
+            lane.onProgress();
+        }
+    }
+
     /** A node has accepted the items of a stream up to a number; one that is back may still say so of the stream before. */
     void onAcknowledged(NodeRef peer, int number, Frame frame) {
         assert loop().isInside();
-        if (hub.applied() < frame.applied) {
+        // the round trips of the content lanes measure the link, and nothing on them depends on the log
+        if (hub.applied() < frame.applied && lanes(number) != contents) {
             // the node may have left out a client that has gone elsewhere, which is still to be seen here
             hub.whenApplied(frame.applied, loop(), () -> onAcknowledged(peer, number, frame));
             return;
@@ -524,6 +551,7 @@ public final class LaneSet implements Forwarder {
             boolean isSilent = isSilent(copies.get(node), now) || isSilent(contents.get(node), now);
             hub.heard(loop().index(), node, !isSilent);
         }
+        bulkWindows.closeIf(peer -> !peer.equals(hub.peer(peer.id())));
         in.values().forEach(InLane::tick);
         retainedQuorum.tick();
         reports.flush();
@@ -533,7 +561,7 @@ public final class LaneSet implements Forwarder {
         long node = lane.peer().id();
         OutLane questions = contents.get(node);
         if (lane.isSilent(now, ASK_NANOS) && (questions == null || questions.isEmpty())) {
-            sendContents(node, Items.QUESTION, applied -> {});
+            ping(node, () -> {});
         }
     }
 
@@ -595,6 +623,7 @@ public final class LaneSet implements Forwarder {
         in.values().stream().filter(lane -> lane.node() == gone.id()).forEach(InLane::drop);
         end(copies, gone);
         end(contents, gone);
+        bulkWindows.closeIf(gone::equals);
         rerouting.giveAgain(kept.takeOf(gone));
         OutLane lane = ending.remove(gone.id());
         if (lane != null) {
@@ -637,6 +666,7 @@ public final class LaneSet implements Forwarder {
         copies.clear();
         contents.values().forEach(OutLane::end);
         contents.clear();
+        bulkWindows.closeIf(peer -> true);
         in.clear();
         kept.clear();
         retainedQuorum.end();

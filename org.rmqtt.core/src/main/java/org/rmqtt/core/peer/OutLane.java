@@ -13,6 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.core.delivery.Congestion;
+import org.rmqtt.core.flow.LossDetector;
 import org.rmqtt.core.memory.Holder;
 import org.rmqtt.core.memory.LoopMemory;
 import org.rmqtt.state.Command.NodeRef;
@@ -43,9 +44,12 @@ final class OutLane {
     /** A node that is silent for longer has probably failed. Its messages are then buffered until the lane is full. */
     private static final long MAX_PACED_SILENCE_NANOS = 750_000_000L;
 
-    private static final long FIRST_RESEND_NANOS = 1_000_000_000L;
-    private static final long NO_PROBE = 0;
-    private static final int MAX_FRAME_BYTES = 4 * 1024 * 1024;
+    private static final long PARKED_POLL_NANOS = 1_000_000_000L;
+    /** Other lanes may be queued behind a frame that takes longer than this. */
+    private static final long SLOW_FRAME_NANOS = 200_000_000L;
+
+    private static final long NO_ITEM = 0;
+    private static final int MAX_FRAME_BYTES = 256 * 1024;
 
     private final long stream;
     private final NodeRef peer;
@@ -56,9 +60,10 @@ final class OutLane {
     private final LoopMemory memory;
     private final FrameLinger linger;
     private final LaneWindow window;
+    private final LossDetector loss;
     private final Deque<Outgoing> unsent = new ArrayDeque<>();
     private final Deque<Outgoing> sent = new ArrayDeque<>();
-    private final Deque<Long> frames = new ArrayDeque<>();
+    private final Deque<SentFrame> frames = new ArrayDeque<>();
 
     /** Items that the node has received, and that wait for a session there; by number. They hold up nothing else. */
     private final NavigableMap<Long, Outgoing> parked = new TreeMap<>();
@@ -73,10 +78,10 @@ final class OutLane {
     private long bytes;
     private long progressNanos;
     /** The number whose way there and back is measured; one at a time. */
-    private long probe = NO_PROBE;
+    private long timedItem = NO_ITEM;
 
-    private long probeNanos;
-    private long resendAfterNanos = FIRST_RESEND_NANOS;
+    private long timedItemNanos;
+
     private boolean suspected;
     private boolean hasLeft;
     /** Whether the network has not taken what waits. */
@@ -95,6 +100,8 @@ final class OutLane {
      */
     record Load(long nodeId, boolean blocked, int frames, int sent, int unsent, long bytes, long silentNanos) {}
 
+    private record SentFrame(long lastItem, long sentNanos) {}
+
     OutLane(NodeRef peer, int lane, PeerHub hub, FrameWriter writer, KeptPicks kept, LoopMemory memory) {
         this.memory = memory;
         this.peer = peer;
@@ -106,6 +113,7 @@ final class OutLane {
         this.stream = hub.env().randomLong();
         this.progressNanos = hub.env().nanoTime();
         this.window = new LaneWindow(progressNanos);
+        this.loss = new LossDetector(hub.env());
     }
 
     NodeRef peer() {
@@ -221,11 +229,13 @@ final class OutLane {
             for (int i = 0; i < count; i++) {
                 sent.add(unsent.poll());
             }
-            frames.add(firstSent + sent.size() - 1);
+            SentFrame frame =
+                    new SentFrame(firstSent + sent.size() - 1, hub.env().nanoTime());
+            frames.add(frame);
             linger.onSent();
-            if (probe == NO_PROBE) {
-                probe = frames.peekLast();
-                probeNanos = hub.env().nanoTime();
+            if (timedItem == NO_ITEM) {
+                timedItem = frame.lastItem();
+                timedItemNanos = frame.sentNanos();
             }
         }
     }
@@ -236,7 +246,8 @@ final class OutLane {
             unsent.addFirst(sent.pollLast());
         }
         frames.clear();
-        probe = NO_PROBE;
+        loss.onRetransmit();
+        timedItem = NO_ITEM;
         flush();
     }
 
@@ -246,14 +257,13 @@ final class OutLane {
         boolean isAdjacent = ack.rangeFirst <= Math.max(firstSent, ack.acknowledged + 1);
         long upTo = isAdjacent ? Math.max(ack.acknowledged, ack.rangeLast) : ack.acknowledged;
         if (upTo >= firstSent || hasDeliveredAll()) {
-            progressNanos = hub.env().nanoTime();
+            onProgress();
             window.advance(progressNanos);
-            resendAfterNanos = FIRST_RESEND_NANOS;
             suspected = false;
         }
-        if (probe != NO_PROBE && probe <= upTo) {
-            hub.forwardLatency().record(progressNanos - probeNanos);
-            probe = NO_PROBE;
+        if (timedItem != NO_ITEM && timedItem <= upTo) {
+            hub.forwardLatency().record(progressNanos - timedItemNanos);
+            timedItem = NO_ITEM;
         }
         if (!parked.isEmpty()) {
             unpark(parked.headMap(ack.acknowledged, true), ack);
@@ -270,10 +280,50 @@ final class OutLane {
                 accepted(item, ack);
             }
         }
-        while (!frames.isEmpty() && frames.peek() <= upTo) {
+        while (!frames.isEmpty() && frames.peek().lastItem() <= upTo) {
             frames.poll();
         }
-        flush();
+        if (loss.isLoss(ack.mayHaveGap)) {
+            resend();
+        } else {
+            flush();
+        }
+    }
+
+    /** The node has acknowledged items, or has received a part of a frame. */
+    void onProgress() {
+        restartTimers(hub.env().nanoTime());
+        SentFrame oldest = frames.peek();
+        if (oldest != null && progressNanos - oldest.sentNanos() > SLOW_FRAME_NANOS) {
+            hub.progress().frames(peer.id()).onProgress(oldest.sentNanos());
+        }
+    }
+
+    private void restartTimers(long nanos) {
+        progressNanos = nanos;
+        loss.onProgress();
+    }
+
+    /** The time in which the oldest frame waits behind those of other lanes is no silence. */
+    private void discountQueueing(long nowNanos) {
+        SentFrame oldest = frames.peek();
+        if (oldest != null) {
+            long stalled = hub.progress().frames(peer.id()).stalledNanos(oldest.sentNanos());
+            if (stalled < nowNanos - oldest.sentNanos() && stalled < nowNanos - progressNanos) {
+                restartTimers(nowNanos - stalled);
+            }
+        }
+    }
+
+    private void sendLossProbe() {
+        Detours network = hub.network();
+        if (network != null) {
+            FrameProto.Builder frame = hub.frame(peer)
+                    .setStream(stream)
+                    .setProbe(firstSent + sent.size() - 1)
+                    .addItems(Items.QUESTION);
+            network.send(peer.id(), lane, frame.build().toByteArray());
+        }
     }
 
     private void unpark(Map<Long, Outgoing> covered, Frame ack) {
@@ -304,23 +354,22 @@ final class OutLane {
     void tick(long nowNanos, long pausedNanos, long suspectNanos) {
         window.advance(nowNanos);
         progressNanos += Math.min(pausedNanos, nowNanos - progressNanos);
+        discountQueueing(nowNanos);
         if (!suspected && !isEmpty() && nowNanos - progressNanos > suspectNanos) {
             suspected = true;
             parked.replaceAll((number, item) -> released(item));
             release(sent);
             release(unsent);
         }
-        if (hasDeliveredAll() && isSilent(nowNanos, FIRST_RESEND_NANOS)) {
+        if (hasDeliveredAll() && isSilent(nowNanos, PARKED_POLL_NANOS)) {
             // the acknowledgement of the last parked item may have been lost
             add(new Outgoing(Items.QUESTION.toByteArray(), 0, null));
         }
-        if (!sent.isEmpty() && nowNanos - progressNanos > resendAfterNanos) {
-            // the node may have dropped a frame because it was not yet in this life when the frame came
-            resendAfterNanos *= 2;
-            resend();
-        } else {
-            flush();
+        if (!sent.isEmpty() && loss.startsProbe(nowNanos - progressNanos)) {
+            // a relay may have dropped a frame, and so may a node that did not know its incarnation yet
+            sendLossProbe();
         }
+        flush();
     }
 
     private void release(Deque<Outgoing> items) {
@@ -341,7 +390,7 @@ final class OutLane {
 
     /** This node begins a new life, in which acknowledgements of the one before do not count. */
     void goOn() {
-        progressNanos = hub.env().nanoTime();
+        restartTimers(hub.env().nanoTime());
         resend();
     }
 

@@ -21,6 +21,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.NodeDelivery;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.core.metrics.Counters;
 import org.rmqtt.core.metrics.Histogram;
 import org.rmqtt.core.peer.LaneSet.GoneNode;
@@ -68,6 +69,8 @@ public final class PeerHub implements PeerListener, StateObserver {
 
     private final AppliedWaits waits = new AppliedWaits();
     private final AppliedReports reports;
+    private final PeerProgress progress;
+    private final TransferRate bulkRate;
     private final Environment env;
     private final Map<NodeRef, Gone> goneInCommand = new LinkedHashMap<>();
     private final List<NodeRef> upInCommand = new ArrayList<>();
@@ -95,6 +98,8 @@ public final class PeerHub implements PeerListener, StateObserver {
         this.counters = counters;
         this.env = nodeDelivery.journal().env();
         this.reports = new AppliedReports(env, this::hears);
+        this.progress = new PeerProgress(env);
+        this.bulkRate = new TransferRate(env, () -> settings.bulkRate());
         this.lanes = new LaneSet[loops.size()];
         for (SessionLoop loop : loops) {
             lanes[loop.index()] = new LaneSet(nodeDelivery.on(loop), this, counters.page(loop.index()));
@@ -332,6 +337,7 @@ public final class PeerHub implements PeerListener, StateObserver {
     public void nodeGone(NodeRef node, Gone how) {
         if (peers.remove(node.id(), node)) {
             goneInCommand.put(node, how);
+            progress.forget(node.id());
         }
     }
 
@@ -429,7 +435,17 @@ public final class PeerHub implements PeerListener, StateObserver {
         return counters.forwardLatency();
     }
 
-    PeerSettings settings() {
+    TransferRate bulkRate() {
+        return bulkRate;
+    }
+
+    /** Whether other nodes are slow or stalled. */
+    public PeerProgress progress() {
+        return progress;
+    }
+
+    /** The settings in effect; any thread. */
+    public PeerSettings settings() {
         return settings;
     }
 
@@ -571,5 +587,20 @@ public final class PeerHub implements PeerListener, StateObserver {
     public void onLost(long toNode, int lane, String why) {
         LOG.debug("Lost lane {} to node {}: {}", lane, toNode, why);
         change(toNode, silence -> silence.isBroken = true);
+    }
+
+    @Override
+    public void onReceiveProgress(long fromNode, int lane) {
+        if (lane >= CONTENT_LANES) {
+            progress.onIncompleteFrame(fromNode);
+        }
+    }
+
+    @Override
+    public void onSendProgress(long toNode, int lane) {
+        if (lane < Detours.LANE && loopOf(lane) < lanes.length) {
+            LaneSet set = lanes[loopOf(lane)];
+            set.loop().execute(() -> set.onSendProgress(toNode, lane));
+        }
     }
 }

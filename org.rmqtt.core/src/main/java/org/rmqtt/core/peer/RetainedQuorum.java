@@ -7,8 +7,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.rmqtt.core.delivery.Ticket;
+import org.rmqtt.core.env.Backoff;
 import org.rmqtt.state.Command.NodeRef;
 import org.rmqtt.wire.CopiesProto;
 import org.rmqtt.wire.RetainedProto;
@@ -21,7 +21,8 @@ import org.rmqtt.wire.RetainedProto;
  * lane, which every release acknowledges after an fsync. One such batch is in flight per peer, and covers all changes accepted before it.
  */
 final class RetainedQuorum {
-    private static final long RETRY_NANOS = TimeUnit.SECONDS.toNanos(2);
+    private static final int FIRST_RETRY_MILLIS = 1000;
+    private static final int MAX_RETRY_MILLIS = 8000;
 
     private final LaneSet lanes;
     private final PeerHub hub;
@@ -40,6 +41,7 @@ final class RetainedQuorum {
         final NodeRef node;
         final Set<Long> unsent = new LinkedHashSet<>();
         final Set<Long> unsynced = new LinkedHashSet<>();
+        final Backoff backoff = new Backoff(hub.env(), FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
         long retryNanos = hub.env().nanoTime();
         boolean isSyncing;
 
@@ -84,6 +86,7 @@ final class RetainedQuorum {
             isSyncing = false;
             // the next incarnation may have answered, which never had the batch
             if (isUp()) {
+                backoff.reset();
                 batch.forEach(id -> confirm(id, node.id()));
                 scheduleSync();
             }
@@ -93,7 +96,7 @@ final class RetainedQuorum {
             if (unsent.isEmpty() || nowNanos - retryNanos < 0) {
                 return;
             }
-            retryNanos = nowNanos + RETRY_NANOS;
+            retryNanos = nowNanos + backoff.nextNanos();
             pending.forEach((id, write) -> {
                 if (unsent.remove(id)) {
                     resend(id, write);

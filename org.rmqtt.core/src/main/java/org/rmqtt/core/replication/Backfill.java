@@ -4,8 +4,11 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.env.Backoff;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordKind;
 import org.rmqtt.core.inbox.RecordReader;
@@ -28,12 +31,19 @@ final class Backfill {
 
     static final int BATCH_ENTRIES = 1024;
 
+    private static final int FIRST_TIMEOUT_MILLIS = 2000;
+    private static final int MAX_TIMEOUT_MILLIS = 8000;
+    private static final int POLL_MILLIS = 100;
     private static final Logger LOG = LoggerFactory.getLogger(Backfill.class);
 
     private final ReplicaSet replicas;
     private final LoopReplicator replicator;
     private final BackfillScheduler scheduler;
     private final InboxLog log;
+    private final Backoff timeouts;
+    /** The pauses after transfers that have not advanced a follower. */
+    private final Backoff retries;
+
     private State state = State.IDLE;
     /** This node has synced all entries below this number. */
     private long presentBelow;
@@ -46,6 +56,11 @@ final class Backfill {
 
     // the transfer in flight
     private long peer;
+    private boolean isUrgent;
+    private long requestNanos;
+    private long timeoutNanos;
+    /** The window to the peer while the request is on its way. Its lane retransmits it, so it needs no timeout until then. */
+    private @Nullable BulkWindow sending;
     /** Null if entries are being fetched. */
     private @Nullable Follower receiver;
 
@@ -71,6 +86,8 @@ final class Backfill {
         this.replicator = replicator;
         this.scheduler = replicator.backfills();
         this.log = replicas.log();
+        this.timeouts = new Backoff(replicator.env(), FIRST_TIMEOUT_MILLIS, MAX_TIMEOUT_MILLIS);
+        this.retries = new Backoff(replicator.env(), POLL_MILLIS, FIRST_TIMEOUT_MILLIS);
         // a commit needs an fsync of the initial records anyway
         this.presentBelow = firstAbsent();
     }
@@ -106,9 +123,9 @@ final class Backfill {
         wake();
     }
 
-    private void retryLater() {
+    private void retryAfter(long nanos) {
         state = State.RETRYING;
-        scheduler.retry(this);
+        scheduler.retry(this, nanos);
     }
 
     /** Lets a waiting client try again. */
@@ -127,16 +144,20 @@ final class Backfill {
         if (!replicas.isLeading()) {
             return false;
         }
+        sending = null;
+        isUrgent = waiter != null;
+        requestNanos = replicator.env().nanoTime();
         List<Follower> followers = replicas.followers();
         for (int i = 0; i <= followers.size(); i++) {
             turn = (turn + 1) % (followers.size() + 1);
             if (turn == followers.size() ? fetch(request) : send(followers.get(turn), request)) {
                 state = State.IN_FLIGHT;
+                timeoutNanos = timeouts.nextNanos();
                 return true;
             }
         }
         if (firstAbsent() != RecordSet.NONE || followers.stream().anyMatch(Follower::mayLackEntries)) {
-            retryLater();
+            retryAfter(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
         }
         if (presentBelow != firstAbsent()) {
             // absent entries have been dropped
@@ -149,13 +170,40 @@ final class Backfill {
         return node == peer && inbox == replicas.place().id() && term == replicas.term();
     }
 
+    /** Whether the transfer in flight should be given up. */
+    boolean isOverdue() {
+        if (!replicas.isLeading() || !replicator.hears(peer)) {
+            return true;
+        }
+        return sending == null ? scheduler.link.stalledNanos(peer, requestNanos) > timeoutNanos : sending.isClosed();
+    }
+
+    private void request(BackfillProto request, Runnable arrived) {
+        sending = replicator.bulkWindow(peer);
+        long id = request.getId();
+        scheduler.link.request(peer, replicas.clientId(), replicas.place(), request, () -> {
+            if (scheduler.isInFlight(id)) {
+                sending = null;
+                requestNanos = replicator.env().nanoTime();
+            }
+            arrived.run();
+        });
+    }
+
     void timedOut() {
-        source += receiver == null ? 1 : 0;
+        if (receiver == null) {
+            source++;
+        } else {
+            // it may have the entries, so the retry only asks what it lacks
+            receiver.absent = List.of();
+        }
         resume();
     }
 
     void onReply(BackfillProto reply) {
         assert state == State.IN_FLIGHT;
+        timeouts.reset();
+        scheduler.link.onReply(peer, requestNanos);
         state = State.IDLE;
         if (!replicas.isLeading()) {
             return;
@@ -170,7 +218,9 @@ final class Backfill {
     }
 
     private void learn(int entries, long bytes) {
-        scheduler.moved(bytes);
+        if (!isUrgent) {
+            scheduler.moved(bytes);
+        }
         long fitting = (long) replicator.env().batchLimit(BATCH_BYTES) * entries / Math.max(1, bytes);
         batchEntries = (int) Math.max(1, Math.min(BATCH_ENTRIES, fitting));
     }
@@ -205,11 +255,7 @@ final class Backfill {
             peer = holders.get(Math.floorMod(source, holders.size()));
             if (replicator.hears(peer)) {
                 receiver = null;
-                scheduler.link.request(
-                        peer,
-                        replicas.clientId(),
-                        replicas.place(),
-                        request.addAllWanted(wanted).build());
+                request(request.addAllWanted(wanted).build(), () -> {});
                 return true;
             }
         }
@@ -291,17 +337,26 @@ final class Backfill {
         }
         peer = follower.node;
         receiver = follower;
-        RecordReader.read(journal, records, found -> replicator.loop().execute(() -> send(found, request)));
+        RecordReader.read(journal, records, found -> replicator.loop().execute(() -> awaitWindow(found, request)));
         return true;
     }
 
-    private void send(List<StoredRecord> records, BackfillProto.Builder request) {
-        if (!scheduler.isInFlight(request.getId())) {
+    private void awaitWindow(List<StoredRecord> records, BackfillProto.Builder request) {
+        if (scheduler.isInFlight(request.getId())) {
+            BulkWindow window = replicator.bulkWindow(peer);
+            sending = window;
+            window.whenReady(() -> send(records, request, window));
+        }
+    }
+
+    private void send(List<StoredRecord> records, BackfillProto.Builder request, BulkWindow window) {
+        if (!scheduler.isInFlight(request.getId()) || window.isClosed()) {
             return;
         }
         long bytes = 0;
+        int maxBytes = window.chunkBytes();
         for (StoredRecord record : records) {
-            if (bytes < 2L * BATCH_BYTES) {
+            if (bytes < maxBytes) {
                 request.addRecords(record.toWire());
                 bytes += record.size();
             }
@@ -309,13 +364,15 @@ final class Backfill {
         if (bytes > 0) {
             learn(request.getRecordsCount(), bytes);
         }
-        scheduler.link.request(peer, replicas.clientId(), replicas.place(), request.build());
+        request(request.build(), window.onSent(bytes));
     }
 
     private void sent(Follower follower, List<Long> absent) {
         if (!absent.isEmpty() && absent.equals(follower.absent)) {
             // drops are on their way to it, or this node cannot read an entry
-            retryLater();
+            retryAfter(retries.nextNanos());
+        } else {
+            retries.reset();
         }
         follower.absent = absent;
         follower.presentBelow = absent.isEmpty() ? RecordSet.NONE : absent.get(0);

@@ -9,7 +9,13 @@ public interface BackfillLink {
     boolean isEnabled();
 
     /** Sends a request, which the node handles once it has applied the place. */
-    void request(long node, String clientId, InboxPlace place, BackfillProto request);
+    void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived);
+
+    /** A node has replied to a request of this time. */
+    void onReply(long node, long requestNanos);
+
+    /** How long a node has made no progress with the requests that it had at this time. */
+    long stalledNanos(long node, long sinceNanos);
 
     /** No replica of an inbox lacks an entry any more. */
     void finished(String clientId);

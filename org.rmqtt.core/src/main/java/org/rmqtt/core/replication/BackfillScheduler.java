@@ -7,26 +7,31 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.wire.BackfillProto;
 
 /** Gives the backfills of one loop their turns: a few transfers at a time, at a bounded rate. Confined to the loop. */
 public final class BackfillScheduler {
     private static final int MAX_IN_FLIGHT = 4;
-    private static final long TIMEOUT_MILLIS = 2000;
-    private static final long RETRY_MILLIS = 100;
+    private static final long CHECK_MILLIS = 500;
 
     final BackfillLink link;
     private final SessionLoop loop;
-    private final BackfillRate rate;
+    private final Environment env;
+    private final TransferRate rate;
     // each inbox is in one of these at most
     private final Set<Backfill> urgent = new LinkedHashSet<>();
     private final Set<Backfill> background = new LinkedHashSet<>();
     private final Map<Long, Backfill> inFlight = new HashMap<>();
     private long lastId;
+    private long pausedUntilNanos;
     private boolean isPacing;
 
     /** The scheduler of a loop; all of a node share the rate. */
-    public BackfillScheduler(SessionLoop loop, BackfillLink link, BackfillRate rate) {
+    public BackfillScheduler(Environment env, SessionLoop loop, BackfillLink link, TransferRate rate) {
+        this.env = env;
+        this.pausedUntilNanos = env.nanoTime();
         this.loop = loop;
         this.link = link;
         this.rate = rate;
@@ -45,8 +50,8 @@ public final class BackfillScheduler {
     }
 
     /** The same after a while, for an inbox that waits for a node or the journal. */
-    void retry(Backfill backfill) {
-        loop.schedule(backfill::resume, RETRY_MILLIS, TimeUnit.MILLISECONDS);
+    void retry(Backfill backfill, long delayNanos) {
+        loop.schedule(backfill::resume, delayNanos, TimeUnit.NANOSECONDS);
     }
 
     private void start() {
@@ -57,7 +62,7 @@ public final class BackfillScheduler {
             long id = ++lastId;
             inFlight.put(id, next);
             if (next.begin(BackfillProto.newBuilder().setId(id).setLoop(loop.index()))) {
-                loop.schedule(() -> timeOut(id), TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);
+                watch(id);
             } else {
                 inFlight.remove(id);
             }
@@ -65,7 +70,7 @@ public final class BackfillScheduler {
     }
 
     private boolean isPaced() {
-        long delay = rate.delayNanos();
+        long delay = pausedUntilNanos - env.nanoTime();
         if (delay > 0 && !isPacing) {
             isPacing = true;
             loop.schedule(
@@ -79,11 +84,18 @@ public final class BackfillScheduler {
         return delay > 0;
     }
 
-    private void timeOut(long id) {
-        Backfill backfill = inFlight.remove(id);
-        if (backfill != null) {
+    private void watch(long id) {
+        loop.schedule(() -> checkTimeout(id), CHECK_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private void checkTimeout(long id) {
+        Backfill backfill = inFlight.get(id);
+        if (backfill != null && backfill.isOverdue()) {
+            inFlight.remove(id);
             backfill.timedOut();
             start();
+        } else if (backfill != null) {
+            watch(id);
         }
     }
 
@@ -92,8 +104,9 @@ public final class BackfillScheduler {
         return inFlight.containsKey(id);
     }
 
+    /** Bytes have been moved for which no client waits. */
     void moved(long bytes) {
-        rate.moved(bytes);
+        pausedUntilNanos = rate.reserve(bytes);
     }
 
     /** Another node has replied to a request for an inbox. */

@@ -29,9 +29,15 @@ public final class BackfillServer {
     /**
      * Handles a request of the current primary, on the loop of a journal.
      *
+     * @param maxBytes about how large the reply may be
      * @param replier gets the reply on that loop
      */
-    public void handle(InboxPlace place, BackfillProto request, LoopJournal journal, Consumer<BackfillProto> replier) {
+    public void handle(
+            InboxPlace place,
+            BackfillProto request,
+            int maxBytes,
+            LoopJournal journal,
+            Consumer<BackfillProto> replier) {
         BackfillProto.Builder reply = BackfillProto.newBuilder()
                 .setId(request.getId())
                 .setLoop(request.getLoop())
@@ -39,7 +45,7 @@ public final class BackfillServer {
         if (request.getWantedCount() > 0) {
             store.afterSurrender(
                     place.id(),
-                    () -> read(place, request.getWantedList(), reply, () -> journal.loop()
+                    () -> read(place, request.getWantedList(), maxBytes, reply, () -> journal.loop()
                             .execute(() -> replier.accept(reply.build()))));
             return;
         }
@@ -58,7 +64,7 @@ public final class BackfillServer {
         }
     }
 
-    private void read(InboxPlace place, List<Long> wanted, BackfillProto.Builder reply, Runnable done) {
+    private void read(InboxPlace place, List<Long> wanted, int maxBytes, BackfillProto.Builder reply, Runnable done) {
         long upTo = place.validUpTo(ownNode);
         List<RecordRef> records = new ArrayList<>();
         store.access(place.id(), replica -> {
@@ -83,9 +89,9 @@ public final class BackfillServer {
         RecordReader.read(journal, records, found -> {
             if (found.size() < records.size() && !areUnchanged(place, records)) {
                 // the replica was replaced, or entries were dropped, during the read
-                read(place, wanted, reply.clearDropped(), done);
+                read(place, wanted, maxBytes, reply.clearDropped(), done);
             } else {
-                fill(reply, wanted, found);
+                fill(reply, wanted, found, maxBytes);
                 done.run();
             }
         });
@@ -96,11 +102,11 @@ public final class BackfillServer {
                 .allMatch(record -> record.equals(replica.records.get(record.number()))));
     }
 
-    private static void fill(BackfillProto.Builder reply, List<Long> wanted, List<StoredRecord> found) {
+    private static void fill(BackfillProto.Builder reply, List<Long> wanted, List<StoredRecord> found, int maxBytes) {
         reply.setExamined(wanted.size());
         long bytes = 0;
         for (StoredRecord record : found) {
-            if (bytes >= 2L * Backfill.BATCH_BYTES) {
+            if (bytes >= maxBytes) {
                 reply.setExamined(wanted.indexOf(record.number()));
                 return;
             }

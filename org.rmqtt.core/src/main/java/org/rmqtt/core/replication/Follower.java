@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.inbox.BacklogRange;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
@@ -37,6 +38,8 @@ final class Follower {
 
     /** The entries of which it gets only the numbers. */
     private final BacklogRange backlog;
+    /** The records up to this number are sent as a bulk transfer. */
+    private final long bulkUpTo;
     /** How the first change begins; 0 once that is sent. */
     private int begin;
 
@@ -61,6 +64,7 @@ final class Follower {
         this.incarnation = incarnation;
         this.begin = begin;
         this.nextNumber = begin == ReplicaStore.ANEW ? 1 : log.lastNumber() + 1;
+        this.bulkUpTo = hasUnsentBytes(log, env.batchLimit(BulkWindow.SMALL_TRANSFER_BYTES)) ? log.lastNumber() : 0;
     }
 
     /** A follower that has exactly the records that the log has now. */
@@ -90,16 +94,22 @@ final class Follower {
 
     /** Whether the unsent records are few and small. */
     boolean hasLittleNews(InboxLog log) {
-        if (log.lastNumber() - nextNumber >= FEW_RECORDS) {
-            return false;
-        }
+        return log.lastNumber() - nextNumber < FEW_RECORDS && !hasUnsentBytes(log, FEW_BYTES);
+    }
+
+    private boolean hasUnsentBytes(InboxLog log, int limit) {
         long bytes = 0;
         for (RecordRef next = log.records().ceiling(nextNumber);
-                next != null;
+                next != null && bytes < limit;
                 next = log.records().ceiling(next.number() + 1)) {
-            bytes += next.content() == null ? FEW_BYTES : next.content().weight();
+            bytes += next.content() == null ? limit : next.content().weight();
         }
-        return bytes < FEW_BYTES;
+        return bytes >= limit;
+    }
+
+    /** Whether it still lacks records that are older than itself, of an inbox that is not small. */
+    boolean needsBulkTransfer() {
+        return sentPosition < 0 && nextNumber <= bulkUpTo;
     }
 
     /** Adds what is new to a change, as far as it fits. Returns the position that the change completes, {@link #MORE} or {@link #LATER}. */

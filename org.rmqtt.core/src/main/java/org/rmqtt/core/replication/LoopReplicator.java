@@ -2,6 +2,7 @@ package org.rmqtt.core.replication;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordReader;
 import org.rmqtt.core.inbox.RecordRef;
@@ -37,6 +39,9 @@ public final class LoopReplicator {
     private final BackfillScheduler backfills;
     private final Set<ReplicaSet> all = new LinkedHashSet<>();
     private final Map<NodeRef, Long> bytesInFlight = new HashMap<>();
+    /** The followers that wait for the bulk window of each node, in turn. */
+    private final Map<Long, Map<Follower, ReplicaSet>> catchingUp = new HashMap<>();
+
     private List<ReplicaSet> changed = new ArrayList<>();
 
     /** Inboxes that wait for a follower or for the journal. */
@@ -74,6 +79,10 @@ public final class LoopReplicator {
 
     boolean hears(long target) {
         return link.hears(target);
+    }
+
+    BulkWindow bulkWindow(long target) {
+        return link.bulkWindow(target);
     }
 
     /** The node's journal, or null. */
@@ -147,12 +156,51 @@ public final class LoopReplicator {
             for (Follower follower : List.copyOf(inbox.followers())) {
                 if (follower.incarnation != link.life(follower.node)) {
                     inbox.renew(follower.node);
+                } else if (follower.needsBulkTransfer() && link.hears(follower.node)) {
+                    queueCatchUp(inbox, follower);
                 } else if (follower.hasNews(inbox.log())) {
-                    write(inbox, follower, batches);
+                    write(inbox, follower, batches, MAX_CHANGE_BYTES);
                 }
             }
         }
         batches.forEach(this::send);
+    }
+
+    private void queueCatchUp(ReplicaSet inbox, Follower follower) {
+        if (!catchingUp.containsKey(follower.node)) {
+            scheduleCatchUp(follower.node);
+        }
+        catchingUp.computeIfAbsent(follower.node, id -> new LinkedHashMap<>()).put(follower, inbox);
+    }
+
+    private void scheduleCatchUp(long target) {
+        loop.execute(() -> link.bulkWindow(target).whenReady(() -> catchUp(target)));
+    }
+
+    /** Sends one chunk to the followers on a node. */
+    private void catchUp(long target) {
+        BulkWindow window = link.bulkWindow(target);
+        Map<Follower, ReplicaSet> queue = catchingUp.get(target);
+        Map<Long, Batch> batches = new HashMap<>();
+        int chunk = window.chunkBytes();
+        int bytes = 0;
+        while (bytes < chunk && !queue.isEmpty()) {
+            Follower follower = queue.keySet().iterator().next();
+            ReplicaSet inbox = queue.remove(follower);
+            inbox.renew(target);
+            if (inbox.followers().contains(follower)) {
+                bytes += write(inbox, follower, batches, chunk - bytes);
+            }
+        }
+        batches.forEach(this::send);
+        if (bytes > 0) {
+            link.whenArrived(target, window.onSent(bytes));
+        }
+        if (queue.isEmpty()) {
+            catchingUp.remove(target);
+        } else {
+            scheduleCatchUp(target);
+        }
     }
 
     /** Small changes have a second window, so that they do not wait for a round of all inboxes that are being flooded. */
@@ -162,18 +210,19 @@ public final class LoopReplicator {
         return inFlight <= window || (inFlight <= 2 * window && follower.hasLittleNews(inbox.log()));
     }
 
-    private void write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches) {
+    /** Returns the size of the change. */
+    private int write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches, int maxBytes) {
         if (!hasRoom(inbox, follower) || !link.hears(follower.node)) {
             blocked.add(inbox);
-            return;
+            return 0;
         }
         CopyChangeProto.Builder change = CopyChangeProto.newBuilder()
                 .setInbox(inbox.place().id())
                 .setTerm(inbox.term())
                 .setSettled(inbox.log().committed() >= 0);
-        long position = follower.write(change, env().batchLimit(MAX_CHANGE_BYTES), inbox);
+        long position = follower.write(change, Math.min(maxBytes, env().batchLimit(MAX_CHANGE_BYTES)), inbox);
         if (position == Follower.LATER && change.getBegin() == 0 && change.getRecordsCount() == 0) {
-            return;
+            return 0;
         }
         Batch batch = batches.computeIfAbsent(follower.node, id -> new Batch());
         CopyChangeProto built = change.build();
@@ -189,6 +238,7 @@ public final class LoopReplicator {
         if (batch.bytes > env().batchLimit(MAX_BATCH_BYTES)) {
             send(follower.node, batches.remove(follower.node));
         }
+        return built.getSerializedSize();
     }
 
     private void send(long target, Batch batch) {

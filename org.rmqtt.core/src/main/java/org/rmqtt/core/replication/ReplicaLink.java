@@ -1,6 +1,7 @@
 package org.rmqtt.core.replication;
 
 import java.util.function.LongConsumer;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.wire.CopiesProto;
 
 /** What one loop needs of the other nodes for its copies. Called on that loop. */
@@ -28,4 +29,10 @@ public interface ReplicaLink {
      *     not called if the node goes before
      */
     void send(long node, CopiesProto copies, long index, LongConsumer taken);
+
+    /** The window for bulk transfers to a node. */
+    BulkWindow bulkWindow(long node);
+
+    /** Runs an action when the changes so far have arrived at a node, which may be long before they are on its disk. */
+    void whenArrived(long node, Runnable action);
 }

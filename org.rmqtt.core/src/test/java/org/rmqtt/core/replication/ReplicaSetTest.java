@@ -8,6 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.core.flow.BulkWindow;
+import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.TestInboxes;
 import org.rmqtt.state.InboxPlace;
@@ -21,17 +23,15 @@ class ReplicaSetTest {
 
     private final TestInboxes process = new TestInboxes();
     private final InboxLog log = process.newLog(TERM);
+    private final TransferRate rate = new TransferRate(process.node.env(), () -> Long.MAX_VALUE);
     private final Link link = new Link();
     private final LoopReplicator replicator = new LoopReplicator(
-            process.loop,
-            process.node,
-            link,
-            new BackfillScheduler(process.loop, link, new BackfillRate(process.node.env())));
+            process.loop, process.node, link, new BackfillScheduler(process.node.env(), process.loop, link, rate));
     private final ReplicaSet replicas = replicator.lead("c", place(TERM, 1L, 2L), log, List.of(1L, 2L));
 
     private record Batch(long node, CopyChangeProto change, LongConsumer confirm) {}
 
-    private static final class Link implements ReplicaLink, BackfillLink {
+    private final class Link implements ReplicaLink, BackfillLink {
         final List<Batch> inFlight = new ArrayList<>();
         long term = TERM;
         long incarnation = 1;
@@ -48,8 +48,28 @@ class ReplicaSetTest {
         }
 
         @Override
-        public void request(long node, String clientId, InboxPlace place, BackfillProto request) {
+        public void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived) {
             throw new AssertionError("no backfill runs");
+        }
+
+        @Override
+        public void onReply(long node, long requestNanos) {
+            throw new AssertionError("no backfill runs");
+        }
+
+        @Override
+        public long stalledNanos(long node, long sinceNanos) {
+            throw new AssertionError("no backfill runs");
+        }
+
+        @Override
+        public BulkWindow bulkWindow(long node) {
+            return new BulkWindow(process.node.env(), rate, (task, nanos) -> process.loop.execute(task));
+        }
+
+        @Override
+        public void whenArrived(long node, Runnable action) {
+            action.run();
         }
 
         @Override

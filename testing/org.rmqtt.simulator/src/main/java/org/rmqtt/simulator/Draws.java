@@ -9,6 +9,7 @@ import org.rmqtt.core.replication.ReplicaPolicy;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.world.Limits;
 import org.rmqtt.simulator.world.SimCluster;
+import org.rmqtt.simulator.world.SimNetwork;
 
 /** What a seed decides for any workload: the cluster and the schedule of faults. */
 final class Draws {
@@ -33,6 +34,7 @@ final class Draws {
                 Limits.draw(dice));
         SimCluster cluster = new SimCluster(dice.next(), settings);
         cluster.scheduler().setJitterMicros(dice.pick(List.of(20, 100, 1000)));
+        cluster.network().limitBandwidth(dice.pick(List.of(4L << 20, 100L << 20, SimNetwork.UNLIMITED)));
         return cluster;
     }
 

@@ -54,6 +54,7 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             case MEMBERSHIP -> removeAndAdd(cluster, budget, node, dice);
             case ONE_WAY ->
                 oneWay(cluster.network(), node.id(), dice.pick(cluster.nodes()).id(), dice);
+            case NARROW_LINK -> narrow(cluster.network(), node.id(), dice);
             case CLOCK -> budget.jump(node, dice.pick(List.of(-600_000, -30_000, 30_000, 600_000)));
             case UPDATE -> once(() -> node.updatePlugin(durationMillis));
             case PLUGIN_STOP -> once(() -> node.stopPlugin(durationMillis, true));
@@ -149,6 +150,11 @@ record Fault(FaultKind kind, long startMillis, long durationMillis, int target, 
             thread.stallAfter(dice.between(1, 8));
         }
         return () -> thread.setStalled(false);
+    }
+
+    private static Runnable narrow(SimNetwork network, long node, Dice dice) {
+        long bytesPerSecond = dice.pick(List.of(32 << 10, 128 << 10, 512 << 10));
+        return dice.oneIn(2) ? network.limitBandwidth(bytesPerSecond) : network.limitBandwidth(node, bytesPerSecond);
     }
 
     private static Runnable oneWay(SimNetwork network, long from, long to, Dice dice) {

@@ -40,6 +40,8 @@ public enum FaultKind {
     ROT(true),
     /** One link is cut in one direction, on either port or on both. */
     ONE_WAY(true),
+    /** One node or all nodes send with a low bandwidth. */
+    NARROW_LINK(true),
     /** The wall clock of a node jumps. */
     CLOCK(true),
     /** The cluster plug-in is stopped, and the node keeps its clients. They miss messages then, so runs are expected to fail. */

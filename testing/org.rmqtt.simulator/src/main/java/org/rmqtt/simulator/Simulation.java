@@ -111,6 +111,10 @@ public final class Simulation {
             }
             audit();
             retained().verifyReplay(dice.pick(cluster.nodes()));
+            if (cluster.nodes().size() > 1 && dice.oneIn(3)) {
+                awaitSteadyState();
+                TransferCheck.run(cluster, dice);
+            }
         } catch (Scheduler.Failure e) {
             failure = e.getCause();
         } catch (AssertionError e) {

@@ -54,6 +54,7 @@ class SimulationTest {
                         "differs from the cluster's",
                         Coverage.DEATH_IN_DIRECTORY_CHANGE,
                         Coverage.REFUSAL,
+                        TransferCheck.MEASURED,
                         Coverage.PACKET_ID_WRAP,
                         Coverage.RETRANSMISSIONS,
                         Coverage.counted(Counter.DROPPED_QUEUE_FULL),

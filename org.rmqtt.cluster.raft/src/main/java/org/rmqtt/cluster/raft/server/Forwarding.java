@@ -40,6 +40,9 @@ final class Forwarding {
     private volatile CompletableFuture<Long> asked = CompletableFuture.completedFuture(NO_PLACE);
     private volatile boolean silent;
     private volatile boolean probing;
+    /** The outcome whose request has failed last. */
+    private volatile CompletableFuture<Long> failed;
+
     private PeerNetwork network;
     private RaftNode node;
     private long leader;
@@ -88,7 +91,9 @@ final class Forwarding {
                                 "Node {} did not report the outcome of forwarded commands: {}",
                                 via,
                                 failure.toString());
-                        silent = asked == place;
+                        if (asked == place) {
+                            failed = place;
+                        }
                     }
                 });
         return place;
@@ -133,11 +138,11 @@ final class Forwarding {
             }
         } else if (!node.isAlive() || node.leader() != leader || node.term() != term) {
             unknown(asked, "the leader changed");
-        } else if (silent
+        } else if (isSilent()
                 && System.nanoTime() - sent
                         > node.settings().raft().timeoutMax().toNanos()) {
             unknown(asked, "the leader is unreachable");
-        } else if (silent && !probing) {
+        } else if (isSilent() && !probing) {
             probe(nextWay());
         } else if (!probing && System.nanoTime() - sent > OVERDUE_NANOS && System.nanoTime() - probed > OVERDUE_NANOS) {
             checkWay();
@@ -171,11 +176,19 @@ final class Forwarding {
         CompletableFuture<Long> place = asked;
         long inTerm = term;
         reaches(way).thenAccept(isReached -> {
-            if (isReached && term == inTerm) {
+            if (isReached && term == inTerm && !isInFlightOn(way)) {
                 go(way);
                 unknown(place, "timeout waiting for the leader");
             }
         });
+    }
+
+    private boolean isInFlightOn(long way) {
+        return way == via && !asked.isDone() && failed != asked;
+    }
+
+    private boolean isSilent() {
+        return silent || failed == asked;
     }
 
     /** Whether the leader answers that way. One at a time. */
@@ -184,7 +197,15 @@ final class Forwarding {
         probed = System.nanoTime();
         return (way == leader ? network.ask(leader, Greeting.SUBJECT, new byte[0]) : askThrough(way))
                 .handle((answer, failure) -> failure == null && answer.length > 0)
+                .thenApply(isReached -> {
+                    // also after the probe's timeout: the way is slow, and the commands must not be sent again
+                    if (isReached && isInFlightOn(way)) {
+                        silent = false;
+                    }
+                    return isReached;
+                })
                 .toCompletableFuture()
+                .copy()
                 .completeOnTimeout(false, PROBE_MILLIS, TimeUnit.MILLISECONDS)
                 .whenComplete((isReached, failure) -> probing = false);
     }

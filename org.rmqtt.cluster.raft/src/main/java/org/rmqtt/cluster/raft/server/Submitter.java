@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
@@ -77,6 +78,8 @@ public final class Submitter implements AutoCloseable {
     private Route lastSeen = last;
     private long looked = System.nanoTime();
     private volatile boolean closed;
+    /** The pause before refused commands are sent again. */
+    private volatile long retryMillis = PAUSE_MILLIS;
 
     /** Begins. */
     public Submitter(
@@ -323,6 +326,7 @@ public final class Submitter implements AutoCloseable {
         underWay.end(entry);
         if (outcome == Outcome.COMMITTED) {
             breaker.succeeded();
+            retryMillis = PAUSE_MILLIS;
             pace.committed(System.nanoTime() - entry.since);
         } else {
             fail(entry.batch, outcome);
@@ -384,7 +388,9 @@ public final class Submitter implements AutoCloseable {
         List<Waiting> back = underWay.takeBack();
         if (!back.isEmpty()) {
             queue.putBack(back);
-            Thread.sleep(PAUSE_MILLIS);
+            long pause = retryMillis;
+            retryMillis = Math.min(LOOK_MILLIS, 2 * pause);
+            Thread.sleep(ThreadLocalRandom.current().nextLong(pause / 2, pause + 1));
         }
     }
 

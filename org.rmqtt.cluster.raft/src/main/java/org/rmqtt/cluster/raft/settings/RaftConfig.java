@@ -386,6 +386,22 @@ public @interface RaftConfig {
 
     /** Read by the core. */
     @AttributeDefinition(
+            name = "Bulk transfer rate",
+            description = "Maximum bytes per second that this node sends to move sessions, fill replicas and repair"
+                    + " retained messages. These transfers also slow down when they delay other traffic.")
+    @Takes(value = Takes.Form.SIZE, from = "256KB", to = "100GB")
+    String bulk__transfer__rate() default "1GB";
+
+    /** Read by the core. */
+    @AttributeDefinition(
+            name = "Backfill rate",
+            description = "Maximum bytes per second at which this node copies the backlogs of its sessions to new"
+                    + " replicas while no client waits for them.")
+    @Takes(value = Takes.Form.SIZE, from = "256KB", to = "1GB")
+    String backfill__rate() default "32MB";
+
+    /** Read by the core. */
+    @AttributeDefinition(
             name = "SUBACK mode",
             description = "Which nodes must know a subscription before SUBACK is sent: `local` for this node only, "
                     + "`all` for every live node.")

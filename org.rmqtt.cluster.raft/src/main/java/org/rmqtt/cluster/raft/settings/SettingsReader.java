@@ -1,6 +1,7 @@
 package org.rmqtt.cluster.raft.settings;
 
 import static org.rmqtt.api.config.ConfigValues.parseDuration;
+import static org.rmqtt.api.config.ConfigValues.parseSize;
 
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -102,7 +103,9 @@ public final class SettingsReader {
                 config.replicas(),
                 config.min__replicas(),
                 config.on__stop().equals("drain"),
-                parseDuration(config.stop__grace__period()));
+                parseDuration(config.stop__grace__period()),
+                parseSize(config.bulk__transfer__rate()),
+                parseSize(config.backfill__rate()));
     }
 
     /** What the log should say about keys that mean something else here. */

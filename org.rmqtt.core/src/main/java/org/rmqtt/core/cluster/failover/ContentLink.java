@@ -1,6 +1,9 @@
 package org.rmqtt.core.cluster.failover;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.stream.Stream;
@@ -19,13 +22,14 @@ import org.rmqtt.wire.ItemProto;
 
 /** Asks other nodes for what sessions hold, and tells them what this one has. */
 final class ContentLink {
-    private static final int MAX_PART_BYTES = 512 * 1024;
 
     private final long ownNode;
     private final PeerHub hub;
     private final ReplicaStore store;
     private final Function<String, InboxPlace> places;
     private final LongFunction<InboxRecovery> waiting;
+    /** By node and loop. */
+    private final Map<Long, ResponseQueue> responses = new ConcurrentHashMap<>();
 
     /**
      * The way of one node.
@@ -72,8 +76,49 @@ final class ContentLink {
         send(session.loop(), node, asks.build());
     }
 
-    /** Sends a request of a backfill, or the reply to one. */
-    void backfill(SessionLoop loop, long node, String clientId, InboxPlace place, BackfillProto message) {
+    /** Tells the node that was asked to stop the answer to which a part belongs. */
+    void cancel(SessionLoop loop, long node, ContentsProto part) {
+        ContentsProto.Builder cancel = ContentsProto.newBuilder()
+                .setInbox(part.getInbox())
+                .setTerm(part.getTerm())
+                .setQuestion(part.getQuestion())
+                .setReceiver(part.getGiver())
+                .setCancel(true);
+        send(loop, node, cancel.build());
+    }
+
+    /** A part of an answer has arrived that is no longer needed. */
+    void reject(SessionLoop loop, long fromNode, ContentsProto part) {
+        if (part.getRecordsCount() > 0 && !part.getLast()) {
+            cancel(loop, fromNode, part);
+        }
+    }
+
+    void requestBackfill(
+            SessionLoop loop, long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived) {
+        hub.lanes(loop).sendContents(node, item(clientId, place, request), applied -> arrived.run());
+    }
+
+    /** The reply replaces a queued one, whose request has timed out. */
+    void replyToBackfill(SessionLoop loop, long node, String clientId, InboxPlace place, BackfillProto reply) {
+        ItemProto item = item(clientId, place, reply);
+        ResponseQueue queue = responses(loop, node);
+        queue.cancel(item.getContents());
+        queue.add(queue.nextRank(), List.of(item), () -> isTerm(clientId, place.term()), () -> {});
+    }
+
+    private boolean isTerm(String clientId, long term) {
+        InboxPlace place = places.apply(clientId);
+        return place != null && place.term() == term;
+    }
+
+    private ResponseQueue responses(SessionLoop loop, long node) {
+        return responses.compute(
+                PeerHub.laneKey(node, loop.index()),
+                (key, queue) -> queue == null || queue.isClosed() ? new ResponseQueue(hub, loop, node) : queue);
+    }
+
+    private static ItemProto item(String clientId, InboxPlace place, BackfillProto message) {
         ContentsProto contents = ContentsProto.newBuilder()
                 .setInbox(place.id())
                 .setTerm(place.term())
@@ -81,9 +126,7 @@ final class ContentLink {
                 .setBackfill(message)
                 .build();
         // a donor has to know how far its records count
-        ItemProto item =
-                item(contents).toBuilder().setIndex(place.configuration()).build();
-        hub.lanes(loop).sendContents(node, item, applied -> {});
+        return item(contents).toBuilder().setIndex(place.configuration()).build();
     }
 
     private void send(SessionLoop loop, long node, ContentsProto contents) {
@@ -110,9 +153,16 @@ final class ContentLink {
                     contents.toBuilder().setGiver(fromNode).build());
             return;
         }
+        if (contents.getCancel()) {
+            hub.forEachLoop(
+                    lanes -> responses(lanes.delivery().loop(), fromNode).cancel(contents));
+            return;
+        }
         InboxRecovery loading = waiting.apply(contents.getInbox());
         if (loading != null) {
             loading.session().loop().execute(() -> loading.take(fromNode, contents));
+        } else {
+            reject(loop, fromNode, contents);
         }
     }
 
@@ -121,11 +171,16 @@ final class ContentLink {
         if (place == null || place.term() != question.getTerm()) {
             return;
         }
+        ResponseQueue queue = responses(loop, fromNode);
+        if (queue.isSending(question)) {
+            return;
+        }
         if (isSource(place)) {
+            long rank = queue.nextRank();
             store.snapshot(
                     question.getInbox(),
                     question.getListsBacklog(),
-                    parts -> loop.execute(() -> answer(fromNode, question, parts, loop)));
+                    parts -> loop.execute(() -> answer(queue, rank, question, parts, loop)));
         } else if (question.getReceiver() == fromNode) {
             place.copies().stream().filter(hub::hears).findFirst().ifPresent(copy -> send(loop, copy, question));
         }
@@ -135,37 +190,45 @@ final class ContentLink {
         return place.copies().contains(ownNode) || place.copies().isEmpty();
     }
 
-    /** Sends what a copy has; more of it when the other node has taken that. */
-    private void answer(long toNode, ContentsProto question, ReplicaSnapshot parts, SessionLoop loop) {
-        ContentsProto answer = question.toBuilder().setAsks(false).build();
-        if (parts == null) {
-            send(loop, toNode, answer.toBuilder().setMissing(true).setLast(true).build());
+    /** Sends a portion of a replica, and the next one when that has arrived. */
+    private void answer(
+            ResponseQueue queue, long rank, ContentsProto question, ReplicaSnapshot snapshot, SessionLoop loop) {
+        ContentsProto.Builder answer = question.toBuilder().setAsks(false);
+        if (snapshot == null) {
+            queue.add(rank, List.of(item(answer.setMissing(true).setLast(true).build())), () -> true, () -> {});
             return;
         }
-        parts.next((records, isLast) -> loop.execute(() -> {
-            // this node may have ceased to be a replica during the read, and the asker may not know that yet
-            InboxPlace place = places.apply(question.getClientId());
-            if (place == null || !isSource(place)) {
-                return;
+        snapshot.next((records, isLast) -> loop.execute(() ->
+                queue.add(rank, split(answer, records, isLast, queue.partBytes()), () -> mayAnswer(question), () -> {
+                    if (!isLast) {
+                        answer(queue, rank, question, snapshot, loop);
+                    }
+                })));
+    }
+
+    /** This node may have ceased to be a replica since the question, and the asker may not know that yet. */
+    private boolean mayAnswer(ContentsProto question) {
+        InboxPlace place = places.apply(question.getClientId());
+        return place != null && place.term() == question.getTerm() && isSource(place);
+    }
+
+    private List<ItemProto> split(
+            ContentsProto.Builder part, List<StoredRecord> records, boolean isLast, int partBytes) {
+        List<ItemProto> parts = new ArrayList<>();
+        int maxBytes = hub.env().batchLimit(partBytes);
+        int bytes = 0;
+        for (StoredRecord stored : records) {
+            // release b10a2f72 reads the flag
+            CopyRecordProto record = stored.toWire().setUnsure(true).build();
+            if (bytes > 0 && bytes + record.getSerializedSize() > maxBytes) {
+                parts.add(item(part.build()));
+                part.clearRecords();
+                bytes = 0;
             }
-            ContentsProto.Builder part = answer.toBuilder();
-            int bytes = 0;
-            for (StoredRecord stored : records) {
-                // release b10a2f72 reads the flag
-                CopyRecordProto record = stored.toWire().setUnsure(true).build();
-                if (bytes > 0 && bytes + record.getSerializedSize() > hub.env().batchLimit(MAX_PART_BYTES)) {
-                    hub.lanes(loop).sendContents(toNode, item(part.build()), applied -> {});
-                    part.clearRecords();
-                    bytes = 0;
-                }
-                part.addRecords(record);
-                bytes += record.getSerializedSize();
-            }
-            hub.lanes(loop).sendContents(toNode, item(part.setLast(isLast).build()), applied -> {
-                if (!isLast) {
-                    answer(toNode, question, parts, loop);
-                }
-            });
-        }));
+            part.addRecords(record);
+            bytes += record.getSerializedSize();
+        }
+        parts.add(item(part.setLast(isLast).build()));
+        return parts;
     }
 }

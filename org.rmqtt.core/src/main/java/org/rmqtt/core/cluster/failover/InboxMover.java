@@ -21,6 +21,8 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.NodeDelivery;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.flow.TransferRate;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.MemoryQuota;
@@ -30,8 +32,8 @@ import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.log.LogSwitch;
 import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.peer.PeerHub;
+import org.rmqtt.core.peer.PeerProgress;
 import org.rmqtt.core.peer.QueuedMessages;
-import org.rmqtt.core.replication.BackfillRate;
 import org.rmqtt.core.replication.BackfillScheduler;
 import org.rmqtt.core.replication.BackfillServer;
 import org.rmqtt.core.replication.LoopReplicator;
@@ -142,13 +144,15 @@ public final class InboxMover implements StateObserver, Inboxes {
 
         this.link = new ContentLink(ownNode, hub, store, this::place, this::loading);
         this.copies = new LoopReplicator[loops.size()];
-        BackfillRate rate = new BackfillRate(nodeDelivery.journal().env());
+        Environment env = hub.env();
+        TransferRate rate = new TransferRate(
+                env, () -> env.batchLimit(Math.toIntExact(hub.settings().backfillRate())));
         for (SessionLoop loop : loops) {
             copies[loop.index()] = new LoopReplicator(
                     loop,
                     nodeDelivery.journal(),
                     new LoopLink(ownNode, loop, hub, clients, () -> policy),
-                    new BackfillScheduler(loop, new LoopBackfillLink(this, loop), rate));
+                    new BackfillScheduler(env, loop, new LoopBackfillLink(this, loop, hub.progress()), rate));
         }
         this.keeper = new ReplicaPlacement(clients, allClients, new LocalPrimaries(registry), log, this::lookSoon);
         this.thread = thread;
@@ -188,6 +192,10 @@ public final class InboxMover implements StateObserver, Inboxes {
 
     LoopReplicator on(SessionLoop loop) {
         return copies[loop.index()];
+    }
+
+    PeerProgress progress() {
+        return hub.progress();
     }
 
     boolean hears(long node) {
@@ -663,8 +671,9 @@ public final class InboxMover implements StateObserver, Inboxes {
             backfillServer.handle(
                     place,
                     backfill,
+                    hub.lanes(delivery.loop()).bulkWindow(fromNode).chunkBytes(),
                     delivery.persistence().journal(),
-                    reply -> link.backfill(delivery.loop(), fromNode, contents.getClientId(), place, reply));
+                    reply -> link.replyToBackfill(delivery.loop(), fromNode, contents.getClientId(), place, reply));
         }
     }
 

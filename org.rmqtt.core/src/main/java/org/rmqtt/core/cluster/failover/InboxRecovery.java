@@ -1,12 +1,17 @@
 package org.rmqtt.core.cluster.failover;
 
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.rmqtt.core.env.Backoff;
+import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.inbox.InboxLoader;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordSet;
@@ -21,10 +26,18 @@ import org.rmqtt.wire.CopyRecordProto;
  * Brings what a session holds to its new primary: from any one of the copies, and never from two. The node before has it at hand if
  * it answers; else this node may have a copy itself. If this node hears no node that has one, others may: they pass it on. Confined to
  * the session's loop.
+ *
+ * <p>Another source is asked only while no answer makes progress. An answer is cancelled as soon as another one is ahead of it, so one
+ * transfer runs at a time, and a retry never discards the most advanced one.
  */
 final class InboxRecovery {
     /** Another node is asked when one has said nothing for so long. */
-    private static final long PATIENCE_MILLIS = 300;
+    private static final long FIRST_TIMEOUT_NANOS = TimeUnit.MILLISECONDS.toNanos(300);
+    /** The same node is asked again after a backoff. */
+    private static final int FIRST_RETRY_MILLIS = 600;
+
+    private static final int MAX_RETRY_MILLIS = 5000;
+    private static final int MAX_ANSWERS = 16;
 
     /** This node's own copy is looked at again if it has not come for so long, since the journal may have gone. */
     private static final long LOOK_MILLIS = 5000;
@@ -34,9 +47,10 @@ final class InboxRecovery {
     private final InboxPlace begun;
     private final long before;
 
-    private final Set<Long> asked = new HashSet<>();
-    /** What has come of the answers, by question. */
-    private final Map<Integer, Answer> answers = new HashMap<>();
+    private final Environment env;
+    private final Map<Long, Source> asked = new HashMap<>();
+    /** The answers that are awaited, by question. A part of any other may lack its beginning. */
+    private final Map<Integer, Answer> answers = new LinkedHashMap<>();
 
     private final Set<Long> missing = new HashSet<>();
     private boolean looks;
@@ -46,10 +60,46 @@ final class InboxRecovery {
     /** Counts the questions: only the last one is followed by another when it is not answered. */
     private int questions;
 
-    private boolean hasHeard;
+    private long timeoutNanos = FIRST_TIMEOUT_NANOS;
+    private long progressNanos;
+
+    /** A node that has been asked. */
+    private final class Source {
+        final Backoff backoff = new Backoff(env, FIRST_RETRY_MILLIS, MAX_RETRY_MILLIS);
+        long retryNanos;
+        long lastActiveNanos;
+    }
 
     /** The records that another node has sent so far; they are written to this node's journal as they arrive. */
-    private record Answer(RecordSet records, InboxLoader loader) {}
+    private final class Answer {
+        final long node;
+        final int question;
+        final long askedNanos = env.nanoTime();
+        /** Null until the first part has arrived, like the loader. */
+        RecordSet records;
+
+        InboxLoader loader;
+        long received;
+        boolean isComplete;
+
+        Answer(long node, int question) {
+            this.node = node;
+            this.question = question;
+        }
+
+        void add(ContentsProto part) {
+            if (records == null) {
+                records = new RecordSet(mover.journal());
+                loader = mover.newLoader();
+            }
+            for (CopyRecordProto record : part.getRecordsList()) {
+                records.add(record);
+                loader.add(StoredRecord.of(record), mover.journal().isOn());
+            }
+            received += part.getRecordsCount();
+            isComplete = part.getLast();
+        }
+    }
 
     /**
      * What a session is to get.
@@ -62,6 +112,9 @@ final class InboxRecovery {
         this.session = session;
         this.begun = begun;
         this.before = before;
+        this.env = mover.journal().env();
+        // answers to an earlier recovery may still arrive
+        this.questions = env.randomInt(1 << 28);
     }
 
     long inbox() {
@@ -94,7 +147,8 @@ final class InboxRecovery {
             ask(place, question);
         }
         if (!isDone) {
-            wait(question);
+            progressNanos = env.nanoTime();
+            watch(question, timeoutNanos);
         }
     }
 
@@ -119,10 +173,16 @@ final class InboxRecovery {
             InboxLoader loader = mover.newLoader();
             loader.finish(empty::get, null, () -> lead(empty, loader, own));
         } else if (next == own) {
-            asked.add(own);
+            noteAsked(own);
             look();
         } else if (next != -1) {
-            asked.add(next);
+            noteAsked(next);
+            if (answers.size() == MAX_ANSWERS) {
+                answers.values().stream()
+                        .min(Comparator.comparingLong(answer -> answer.received))
+                        .ifPresent(this::discard);
+            }
+            answers.put(question, new Answer(next, question));
             mover.link()
                     .askFor(
                             session,
@@ -130,9 +190,21 @@ final class InboxRecovery {
                             next,
                             question,
                             mover.backfills() && !place.copies().isEmpty());
-        } else {
-            asked.clear();
         }
+    }
+
+    private void noteAsked(long node) {
+        Source source = asked.computeIfAbsent(node, id -> new Source());
+        source.lastActiveNanos = env.nanoTime();
+        source.retryNanos = source.backoff.nextNanos();
+    }
+
+    private long stalledNanos(long node) {
+        return mover.progress().responseStalledNanos(node, asked.get(node).lastActiveNanos);
+    }
+
+    private boolean isDue(long node) {
+        return !asked.containsKey(node) || stalledNanos(node) >= asked.get(node).retryNanos;
     }
 
     private void look() {
@@ -141,20 +213,37 @@ final class InboxRecovery {
         session.loop().schedule(() -> looks = false, LOOK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void wait(int question) {
-        hasHeard = false;
-        session.loop()
-                .schedule(
-                        () -> {
-                            if (question == questions && hasHeard) {
-                                wait(question);
-                            } else if (question == questions && !isDone) {
-                                mover.isLate(this);
-                                ask();
-                            }
-                        },
-                        PATIENCE_MILLIS,
-                        TimeUnit.MILLISECONDS);
+    private void watch(int question, long delayNanos) {
+        session.loop().schedule(() -> checkTimeout(question), delayNanos, TimeUnit.NANOSECONDS);
+    }
+
+    private void checkTimeout(int question) {
+        if (isDone || question != questions) {
+            return;
+        }
+        InboxPlace place = place();
+        long left = place == null ? 0 : nanosUntilTimeout(place);
+        if (left > 0) {
+            watch(question, Math.min(left, timeoutNanos));
+        } else {
+            mover.isLate(this);
+            ask();
+        }
+    }
+
+    private long nanosUntilTimeout(InboxPlace place) {
+        long stalled = env.nanoTime() - progressNanos;
+        if (answers.values().stream().anyMatch(answer -> answer.isComplete)) {
+            // only this node's journal is awaited
+            return TimeUnit.MILLISECONDS.toNanos(LOOK_MILLIS) - stalled;
+        }
+        // a session with a local replica does not wait behind the transfers of others
+        if (!place.copies().contains(mover.ownNode()) || asked.containsKey(mover.ownNode())) {
+            for (Answer answer : answers.values()) {
+                stalled = Math.min(stalled, stalledNanos(answer.node));
+            }
+        }
+        return timeoutNanos - stalled;
     }
 
     private void readOwn(ReplicaSnapshot snapshot) {
@@ -176,6 +265,7 @@ final class InboxRecovery {
             } else {
                 session.loop().execute(() -> {
                     if (!isDone) {
+                        progressNanos = env.nanoTime();
                         readOwn(snapshot, loader);
                     }
                 });
@@ -201,7 +291,7 @@ final class InboxRecovery {
         if (sources.contains(before) && isThere(before)) {
             return before;
         }
-        if (sources.contains(own) && !asked.contains(own) && !looks) {
+        if (sources.contains(own) && isDue(own) && !looks) {
             return own;
         }
         boolean hearsSource = sources.stream().anyMatch(mover::hears);
@@ -210,47 +300,71 @@ final class InboxRecovery {
     }
 
     private boolean isThere(long node) {
-        return node != mover.ownNode() && !asked.contains(node) && mover.hears(node);
+        return node != mover.ownNode() && isDue(node) && mover.hears(node);
     }
 
     /** A part of an answer. */
     void take(long fromNode, ContentsProto part) {
         assert session.loop().isInside();
-        if (isDone || part.getTerm() != begun.term()) {
+        Answer answer = part.getTerm() == begun.term() ? answers.get(part.getQuestion()) : null;
+        if (answer == null) {
+            mover.link().reject(session.loop(), fromNode, part);
             return;
         }
-        hasHeard = true;
+        progressNanos = env.nanoTime();
+        asked.get(answer.node).lastActiveNanos = progressNanos;
         long giver = part.getGiver() == 0 ? fromNode : part.getGiver();
         if (part.getMissing()) {
+            answers.remove(answer.question);
             missing.add(giver);
-            ask();
+            if (answers.values().stream().allMatch(other -> other.received == 0)) {
+                ask();
+            }
             return;
         }
-
-        Answer answer = answers.computeIfAbsent(
-                part.getQuestion(), question -> new Answer(new RecordSet(mover.journal()), mover.newLoader()));
-        for (CopyRecordProto record : part.getRecordsList()) {
-            answer.records().add(record);
-            answer.loader().add(StoredRecord.of(record), mover.journal().isOn());
+        mover.progress().onResponse(fromNode, answer.askedNanos);
+        answer.add(part);
+        if (discardIf(other -> !other.isComplete && other.received < answer.received)) {
+            timeoutNanos = Math.min(2 * timeoutNanos, TimeUnit.MILLISECONDS.toNanos(MAX_RETRY_MILLIS));
         }
-        if (part.getLast()) {
-            Runnable take = () -> session.loop().execute(() -> take(giver, part.getQuestion()));
+        if (answer.isComplete) {
+            Runnable take = () -> session.loop().execute(() -> take(giver, answer));
             // a previous session of this node may have the backlog
-            answer.loader().finish(answer.records()::get, mover.journal().readable(), () -> mover.store()
+            answer.loader.finish(answer.records::get, mover.journal().readable(), () -> mover.store()
                     .afterSurrender(inbox(), take));
         }
     }
 
-    private void take(long giver, int question) {
-        Answer answer = answers.get(question);
+    private void take(long giver, Answer answer) {
+        if (!answers.remove(answer.question, answer)) {
+            return;
+        }
         // if the journal has changed meanwhile, the next node that is asked sends the records again
         InboxPlace place = place();
-        if (mayLead()
-                && place != null
-                && sources(place).contains(giver)
-                && answer.records().isCurrent()) {
-            answers.remove(question);
-            lead(answer.records(), answer.loader(), giver);
+        if (mayLead() && place != null && sources(place).contains(giver) && answer.records.isCurrent()) {
+            lead(answer.records, answer.loader, giver);
+        } else {
+            discard(answer);
+        }
+    }
+
+    private boolean discardIf(Predicate<Answer> isObsolete) {
+        List<Answer> obsolete = answers.values().stream().filter(isObsolete).toList();
+        obsolete.forEach(this::discard);
+        return !obsolete.isEmpty();
+    }
+
+    private void discard(Answer answer) {
+        answers.remove(answer.question);
+        if (answer.records != null) {
+            answer.records.clear();
+        }
+        if (!answer.isComplete) {
+            ContentsProto.Builder question = ContentsProto.newBuilder()
+                    .setInbox(inbox())
+                    .setTerm(begun.term())
+                    .setQuestion(answer.question);
+            mover.link().cancel(session.loop(), answer.node, question.build());
         }
     }
 
@@ -275,8 +389,7 @@ final class InboxRecovery {
 
     private void end() {
         isDone = true;
-        answers.values().forEach(answer -> answer.records().clear());
-        answers.clear();
+        discardIf(answer -> true);
         mover.loaded(this);
     }
 }

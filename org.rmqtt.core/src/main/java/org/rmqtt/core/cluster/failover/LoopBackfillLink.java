@@ -1,20 +1,31 @@
 package org.rmqtt.core.cluster.failover;
 
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.peer.PeerProgress;
 import org.rmqtt.core.replication.BackfillLink;
 import org.rmqtt.state.InboxPlace;
 import org.rmqtt.wire.BackfillProto;
 
 /** Connects the backfills of one loop to the other nodes. */
-record LoopBackfillLink(InboxMover mover, SessionLoop loop) implements BackfillLink {
+record LoopBackfillLink(InboxMover mover, SessionLoop loop, PeerProgress progress) implements BackfillLink {
     @Override
     public boolean isEnabled() {
         return mover.backfills();
     }
 
     @Override
-    public void request(long node, String clientId, InboxPlace place, BackfillProto request) {
-        mover.link().backfill(loop, node, clientId, place, request);
+    public void request(long node, String clientId, InboxPlace place, BackfillProto request, Runnable arrived) {
+        mover.link().requestBackfill(loop, node, clientId, place, request, arrived);
+    }
+
+    @Override
+    public void onReply(long node, long requestNanos) {
+        progress.onResponse(node, requestNanos);
+    }
+
+    @Override
+    public long stalledNanos(long node, long sinceNanos) {
+        return progress.responseStalledNanos(node, sinceNanos);
     }
 
     @Override

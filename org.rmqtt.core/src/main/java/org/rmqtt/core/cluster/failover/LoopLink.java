@@ -4,6 +4,7 @@ import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.peer.PeerHub;
 import org.rmqtt.core.replication.ReplicaLink;
 import org.rmqtt.core.replication.ReplicaPolicy;
@@ -40,5 +41,15 @@ record LoopLink(
     @Override
     public void send(long node, CopiesProto copies, long index, LongConsumer taken) {
         hub.lanes(loop).sendCopies(node, copies, index, taken);
+    }
+
+    @Override
+    public BulkWindow bulkWindow(long node) {
+        return hub.lanes(loop).bulkWindow(node);
+    }
+
+    @Override
+    public void whenArrived(long node, Runnable action) {
+        hub.lanes(loop).ping(node, action);
     }
 }

@@ -97,6 +97,34 @@ public final class Containers implements AutoCloseable {
         ip("-n " + hub + " link set port" + host + (isIsolated ? " nomaster" : " master br0"));
     }
 
+    /** Limits what a host sends to and from some TCP ports, which share one FIFO queue. */
+    public void limitBandwidth(int host, int megabits, int... ports) throws Exception {
+        tc(host, "qdisc add dev eth0 root handle 1: htb");
+        tc(
+                host,
+                "class add dev eth0 parent 1: classid 1:1 htb burst 64k cburst 64k quantum 65536 rate " + megabits
+                        + "mbit");
+        for (int port : ports) {
+            for (String side : List.of("sport", "dport")) {
+                tc(
+                        host,
+                        "filter add dev eth0 parent 1: protocol ip u32 match ip %s %d 0xffff flowid 1:1"
+                                .formatted(side, port));
+            }
+        }
+    }
+
+    /** Lifts that limit, and returns how many bytes were sent under it. */
+    public long restoreBandwidth(int host) throws Exception {
+        String statistics = tc(host, "-s class show dev eth0");
+        tc(host, "qdisc del dev eth0 root");
+        return Long.parseLong(statistics.replaceFirst("(?s).*?Sent (\\d+) bytes.*", "$1"));
+    }
+
+    private String tc(int host, String command) throws Exception {
+        return Tools.run(directory, ("tc -n " + hub + "-" + host + " " + command).split(" "));
+    }
+
     public Process run(int host, String name, Map<String, String> environment, List<String> command) throws Exception {
         String namespace = hub + "-" + host;
         if (namespaces.add(namespace)) {

@@ -1,8 +1,10 @@
 package org.rmqtt.simulator.world;
 
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,14 @@ import org.rmqtt.simulator.kernel.SimProcess;
 
 /** The network between the nodes: which paths are cut, and the connections that carry the lanes. */
 public final class SimNetwork {
+    /** The bandwidth of a link on which sending takes no time. */
+    public static final long UNLIMITED = Long.MAX_VALUE;
+
+    /** Probes and heartbeats use the last two lanes. */
+    private static final int CONTROL_LANES = PeerHub.HEARTBEAT_LANE - 1;
+    /** A node whose packets wait longer than this counts as impaired. */
+    private static final long CONGESTED_MILLIS = 200;
+
     private static final long TICK_MILLIS = 100;
     private static final int MAX_NODES = 8;
 
@@ -42,6 +52,10 @@ public final class SimNetwork {
 
     private final Map<Long, Port> ports = new TreeMap<>();
     private final List<Long> nodeIds;
+    private final Map<Long, Uplink> uplinks = new TreeMap<>();
+    /** The limits on the bandwidth of each node; the lowest applies. */
+    private final Map<Long, List<Long>> bandwidths = new TreeMap<>();
+
     private final long[] frames = new long[PeerHub.HEARTBEAT_LANE + 1];
 
     SimNetwork(Scheduler scheduler, List<Long> nodeIds, Coverage coverage) {
@@ -56,6 +70,39 @@ public final class SimNetwork {
     /** How many frames and replies all nodes have sent on a range of lanes. */
     public long frames(int fromLane, int toLaneExclusive) {
         return Arrays.stream(frames, fromLane, toLaneExclusive).sum();
+    }
+
+    private Uplink uplink(long node) {
+        return uplinks.computeIfAbsent(node, id -> new Uplink(scheduler));
+    }
+
+    /** Limits the bytes per second that a node sends on its node port; returns what lifts that limit. */
+    public Runnable limitBandwidth(long node, long bytesPerSecond) {
+        List<Long> limits = bandwidths.computeIfAbsent(node, id -> new ArrayList<>(List.of(UNLIMITED)));
+        limits.add(bytesPerSecond);
+        uplink(node).setBandwidth(Collections.min(limits));
+        return () -> {
+            limits.remove(Long.valueOf(bytesPerSecond));
+            uplink(node).setBandwidth(Collections.min(limits));
+        };
+    }
+
+    /** The same for each node. */
+    public Runnable limitBandwidth(long bytesPerSecond) {
+        List<Runnable> limits = nodeIds.stream()
+                .map(node -> limitBandwidth(node, bytesPerSecond))
+                .toList();
+        return () -> limits.forEach(Runnable::run);
+    }
+
+    /** How many bytes all nodes have sent on their node ports. */
+    public long sentBytes() {
+        return uplinks.values().stream().mapToLong(Uplink::sentBytes).sum();
+    }
+
+    /** Opens the node port of a node that runs without the Raft plug-in. */
+    public PeerNetwork openPort(SimNode node) {
+        return open(node.id(), node.process());
     }
 
     /** How long a packet takes, in nanoseconds. */
@@ -109,14 +156,19 @@ public final class SimNetwork {
         return isOpen(one, other) && isOpen(other, one);
     }
 
-    /** Whether two nodes have working connections to each other, and neither port is cut between them. */
+    /** Whether two nodes have working connections to each other, and neither port is cut or congested between them. */
     public boolean isConnected(long one, long other) {
         return isConnectedTo(one, other) && isConnectedTo(other, one);
     }
 
     private boolean isConnectedTo(long from, long to) {
         Link link = ports.containsKey(from) ? ports.get(from).links.get(to) : null;
-        return link != null && link.peer != null && !link.peer.isClosed && isOpen(from, to) && isLogOpen(from, to);
+        return link != null
+                && link.peer != null
+                && !link.peer.isClosed
+                && isOpen(from, to)
+                && isLogOpen(from, to)
+                && uplink(from).delayMillis() <= CONGESTED_MILLIS;
     }
 
     Port open(long nodeId, SimProcess process) {
@@ -200,7 +252,7 @@ public final class SimNetwork {
         @Override
         public CompletionStage<byte[]> ask(long nodeId, String subject, byte[] question) {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            scheduler.after(latency(), () -> {
+            transmit(link(nodeId).requests, question, () -> {
                 Port target = ports.get(nodeId);
                 if (target == null && isOpenBothWays(id, nodeId)) {
                     process.schedule(() -> answer.completeExceptionally(new IOException("connection refused")), 0);
@@ -209,8 +261,10 @@ public final class SimNetwork {
                             () -> target.answerers
                                     .get(subject)
                                     .apply(new Question(id, question))
-                                    .thenAccept(bytes -> scheduler.after(
-                                            latency(), () -> process.schedule(() -> answer.complete(bytes), 0))),
+                                    .thenAccept(bytes -> transmit(
+                                            link(nodeId).responses,
+                                            bytes,
+                                            () -> process.schedule(() -> answer.complete(bytes), 0))),
                             0);
                 }
             });
@@ -223,7 +277,17 @@ public final class SimNetwork {
         }
     }
 
-    private record Lane(Pipe frames, Pipe replies) {}
+    private void transmit(Uplink.Flow flow, byte[] message, Runnable arrival) {
+        flow.send(message.length, () -> {}, () -> scheduler.after(latency(), arrival));
+    }
+
+    private record Connection(Uplink.Flow out, Uplink.Flow in) {}
+
+    private record Lane(Connection connection, Pipe frames, Pipe replies) {
+        void reply(int bytes, Runnable delivery) {
+            connection.in().send(bytes, () -> {}, () -> replies.send(delivery));
+        }
+    }
 
     /** The connection from one port to another node. */
     private final class Link {
@@ -232,6 +296,9 @@ public final class SimNetwork {
         private final Set<Integer> wanted = new TreeSet<>(List.of(PeerHub.HEARTBEAT_LANE));
         private final Map<Integer, Lane> lanes = new TreeMap<>();
         private final int keepAliveMillis = dice.between(2000, 12_000);
+        private final Map<Integer, Connection> connections = new TreeMap<>();
+        private final Uplink.Flow requests;
+        private final Uplink.Flow responses;
         private final SimLoop ownLoop;
         private SimLoop peerLoop;
 
@@ -245,6 +312,15 @@ public final class SimNetwork {
             this.own = own;
             this.to = to;
             this.ownLoop = anyLoop(own);
+            this.requests = uplink(own.id).new Flow();
+            this.responses = uplink(to).new Flow();
+        }
+
+        /** As with gRPC: one for each lane of messages, one for replication, and one for control. */
+        private Connection connection(int lane) {
+            return connections.computeIfAbsent(
+                    lane >= CONTROL_LANES ? CONTROL_LANES : Math.min(lane, PeerHub.CONTENT_LANES),
+                    key -> new Connection(uplink(own.id).new Flow(), uplink(to).new Flow()));
         }
 
         private SimLoop anyLoop(Port port) {
@@ -293,6 +369,7 @@ public final class SimNetwork {
                     lanes.put(
                             lane,
                             new Lane(
+                                    connection(lane),
                                     new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(own.id, to)),
                                     new Pipe(scheduler, SimNetwork.this::latency, () -> isOpen(to, own.id))));
                     tell(listener -> listener.onReady(to, lane, true));
@@ -319,25 +396,37 @@ public final class SimNetwork {
             coverage.onFrame(lane, frame);
             Port target = peer;
             SimLoop loop = peerLoop;
-            open.frames()
+            Consumer<Runnable> deliver = arrival -> open.frames()
                     .send(() -> loop.input(() -> {
                         if (!target.isClosed) {
-                            target.listener.onFrame(own.id, lane, frame);
+                            arrival.run();
                         }
                     }));
+            Runnable progress = () -> {
+                target.listener.onReceiveProgress(own.id, lane);
+                open.reply(0, () -> tell(listener -> listener.onSendProgress(to, lane)));
+            };
+            open.connection()
+                    .out()
+                    .send(
+                            frame.length,
+                            () -> deliver.accept(progress),
+                            () -> deliver.accept(() -> target.listener.onFrame(own.id, lane, frame)));
             return true;
         }
 
         boolean reply(Port from, int lane, byte[] frame) {
             Lane open = peer == from ? lanes.get(lane) : null;
             if (open != null) {
-                open.replies().send(() -> tell(listener -> listener.onReply(to, lane, frame)));
+                open.reply(frame.length, () -> tell(listener -> listener.onReply(to, lane, frame)));
             }
             return open != null;
         }
 
         void closePipes() {
             lanes.values().forEach(open -> {
+                open.connection().out().reset();
+                open.connection().in().reset();
                 open.frames().close();
                 open.replies().close();
             });

@@ -121,6 +121,25 @@ class LanesTest {
         assertThat(nothingWaits()).isTrue();
     }
 
+    @ParameterizedTest(name = "earlier release: {0}")
+    @ValueSource(booleans = {false, true})
+    void probesBackOffAndASilentLossIsRetransmittedOnce(boolean isOld) {
+        subscribe(2, "two", "t");
+        MiniNode sender = nodes.get(1L);
+        nodes.get(2L).isOld = isOld;
+        List<Boolean> isMessage = new ArrayList<>();
+        sender.watch = item -> isMessage.add(item.hasBrief());
+        sender.cut = true;
+        route("1", "2");
+        sender.runFor(30_000);
+        sender.cut = false;
+        sender.runFor(11_000);
+
+        assertThat(nodes.get(2L).of("two")).containsExactly("1", "2");
+        assertThat(isMessage).hasSizeLessThan(30).filteredOn(is -> is).hasSize(4);
+        assertThat(nothingWaits()).isTrue();
+    }
+
     private StreamView stream(long node, long other) {
         List<StreamView> views = new ArrayList<>();
         Streams.of(nodes.get(node).hub).thenAccept(views::addAll);

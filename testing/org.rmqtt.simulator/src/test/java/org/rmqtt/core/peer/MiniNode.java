@@ -63,7 +63,7 @@ final class MiniNode implements PeerItems {
     boolean cut;
     Consumer<ItemProto> watch = item -> {};
 
-    /** Whether it does what a release did that did not say what members of shared groups are done with. */
+    /** Whether it does what a release did that reported neither gaps nor what members of shared groups are done with. */
     boolean isOld;
 
     /** Runs when another node comes up, before the command that says so is done. */
@@ -158,6 +158,11 @@ final class MiniNode implements PeerItems {
         loop.input(() -> lanes().forward(message, toNode, routedAt, new Ticket(), true));
     }
 
+    /** Lets simulated time pass on all nodes. */
+    void runFor(long millis) {
+        scheduler.runFor(millis);
+    }
+
     /** Ends the process. */
     void kill() {
         all.remove(id);
@@ -198,7 +203,9 @@ final class MiniNode implements PeerItems {
         @Override
         public boolean send(long nodeId, int lane, byte[] frame) {
             MiniNode to = all.get(nodeId);
-            watch(frame);
+            if (lane != Detours.LANE) {
+                watch(frame);
+            }
             if (to != null && !cut) {
                 to.hub.onFrame(id, lane, frame);
             }
@@ -218,6 +225,7 @@ final class MiniNode implements PeerItems {
             try {
                 return FrameProto.parseFrom(frame).toBuilder()
                         .clearSettles()
+                        .clearGap()
                         .build()
                         .toByteArray();
             } catch (InvalidProtocolBufferException e) {

@@ -25,6 +25,9 @@ abstract class BroadcastScenario extends ClusterScenario {
 
     private final Map<Long, Port> ports = new TreeMap<>();
 
+    /** Whether frames are lost without notice. */
+    boolean dropsFrames;
+
     /** Starts a broadcast cluster of three nodes. */
     final void startBroadcast(long seed) {
         create(seed, SimCluster.Settings.of(3)).nodes().forEach(SimNode::startStandalone);
@@ -41,7 +44,7 @@ abstract class BroadcastScenario extends ClusterScenario {
         ports.remove(node);
     }
 
-    private BroadcastNode broadcast(long node) {
+    final BroadcastNode broadcast(long node) {
         return broker(node).broadcast();
     }
 
@@ -81,7 +84,7 @@ abstract class BroadcastScenario extends ClusterScenario {
 
         @Override
         public boolean send(long node, int lane, byte[] frame) {
-            return deliver(node, other -> other.listener.onFrame(id, lane, frame));
+            return dropsFrames || deliver(node, other -> other.listener.onFrame(id, lane, frame));
         }
 
         @Override

@@ -136,7 +136,8 @@ public final class BroadcastComponent implements Readiness {
                         config.node__grpc__batch__size(),
                         config.queue_max__messages(),
                         parseSize(config.queue_max__size()),
-                        parseDuration(config.queue_max__age())));
+                        parseDuration(config.queue_max__age()),
+                        parseSize(config.bulk__transfer__rate())));
     }
 
     private void apply() {

@@ -74,6 +74,13 @@ import org.rmqtt.api.config.Takes;
     String queue_max__age() default "1d";
 
     @AttributeDefinition(
+            name = "bulk_transfer_rate",
+            description = "Maximum bytes per second at which this node fetches large sessions and resynchronizes "
+                    + "retained messages.")
+    @Takes(value = Takes.Form.SIZE, from = "256KB", to = "100GB")
+    String bulk__transfer__rate() default "1GB";
+
+    @AttributeDefinition(
             name = "tls.certificate",
             description = "PEM file with this node's certificate, for mutual TLS between nodes.",
             required = false)
