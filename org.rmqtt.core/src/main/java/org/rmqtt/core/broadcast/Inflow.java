@@ -111,6 +111,7 @@ final class Inflow {
                 .setStream(stream)
                 .setNumber(last - open.size())
                 .setGap(probe > last)
+                .setStorageFull(host.nodeDelivery().journal().isStorageFull())
                 .build()
                 .toByteArray());
     }

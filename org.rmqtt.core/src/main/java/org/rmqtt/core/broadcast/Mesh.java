@@ -278,6 +278,7 @@ final class Mesh implements PeerListener, BroadcastGroups {
                         .setStateFree(host.stateBudget().ownLimit()
                                 - host.stateBudget().used())
                         .setIndexFull(host.stateBudget().isIndexFull())
+                        .setStorageFull(host.nodeDelivery().journal().isStorageFull())
                         .build());
     }
 
@@ -308,6 +309,9 @@ final class Mesh implements PeerListener, BroadcastGroups {
         withFrame(fromNode, bytes, (peer, frame) -> {
             PeerLink link = peer.link();
             if (frame.getStream() == link.stream) {
+                if (frame.getStorageFull()) {
+                    link.setPeerFull(true);
+                }
                 link.acknowledge(frame.getNumber(), !frame.hasGap() || frame.getGap());
             }
         });

@@ -169,6 +169,9 @@ final class PeerLink extends InnerConnection {
             isFlowing = flows;
             if (isConnected()) {
                 queue = session().outbound().feed().view();
+                if (!flows) {
+                    session().setReceiverFull(false);
+                }
                 probeIfStalled();
                 send(false);
             }
@@ -183,6 +186,15 @@ final class PeerLink extends InnerConnection {
             probe.probe = sent.getLast().number;
             carrier.carry(this, probe, true);
         }
+    }
+
+    /** While the storage of the reachable node is full, this queue rejects its publishers. */
+    void setPeerFull(boolean isFull) {
+        onLoop(() -> {
+            if (isConnected()) {
+                session().setReceiverFull(isFull);
+            }
+        });
     }
 
     /** The carrier takes frames again; {@code anew} if it may have lost some. */

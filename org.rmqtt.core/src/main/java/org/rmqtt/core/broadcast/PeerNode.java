@@ -215,6 +215,7 @@ final class PeerNode {
                         return false;
                     }
                     noteMemory(answer);
+                    link.setPeerFull(answer.getStorageFull());
                     compare(answer.getRetainedDigest());
                     return isAll;
                 });

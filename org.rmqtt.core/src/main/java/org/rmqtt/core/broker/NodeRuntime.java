@@ -38,6 +38,7 @@ import org.rmqtt.api.throttle.ThrottleReason;
 import org.rmqtt.api.throttle.ThrottleReporter;
 import org.rmqtt.api.throttle.ThrottledClient;
 import org.rmqtt.core.broadcast.BroadcastNode;
+import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.client.OperatorSubscriptions;
 import org.rmqtt.core.client.TopicPreview;
 import org.rmqtt.core.cluster.GivingUp;
@@ -109,10 +110,9 @@ final class NodeRuntime implements BrokerRuntime {
         // a client id in a $SYS topic does not name a receiver
         Message message =
                 accepted.origin().kind() == Origin.Kind.ADMIN ? broker.hooks().addressed(accepted) : accepted;
-        if (delayed == null
-                && message.qos() != QoS.AT_MOST_ONCE
-                && context.delivery().isRejected(message.topic())) {
-            done.completeExceptionally(new IllegalStateException("a queue for this topic is full"));
+        Rejection rejection = context.rejection(message, delayed != null);
+        if (rejection != null) {
+            done.completeExceptionally(new IllegalStateException(rejection.text()));
             return;
         }
         boolean isDurable = message.origin().kind() == Origin.Kind.ADMIN && Ticket.isNeededFor(message);

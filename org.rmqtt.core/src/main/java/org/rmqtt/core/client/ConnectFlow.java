@@ -22,6 +22,7 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.PasswordDigest;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.memory.StateBudget;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
@@ -32,8 +33,10 @@ import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionServices;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.InboxPlace;
 import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -379,6 +382,10 @@ final class ConnectFlow {
             refuse(SessionClaim.LEFT_BEHIND);
             return;
         }
+        if (belongsOnAnotherNode()) {
+            refuse(new Refusal(ReasonCode.SERVER_UNAVAILABLE, "the session storage of this node is full or failing"));
+            return;
+        }
         int max = connection.info().isInner() ? 0 : contexts.limits().maxSessions();
         if (max > 0 && services.registry().size() >= max && services.registry().get(info.clientId()) == null) {
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the node has reached its session limit: " + max));
@@ -420,6 +427,17 @@ final class ConnectFlow {
             client.memory().notices().stateRefused(Counter.CONNECT_REFUSED_MEMORY, info.clientId());
             refuse(new Refusal(ReasonCode.QUOTA_EXCEEDED, "the memory limit for client state is reached"));
         }
+    }
+
+    private boolean belongsOnAnotherNode() {
+        ClusterCapacity capacity =
+                client.context().delivery().persistence().journal().node().clusterCapacity();
+        if (capacity.isAvailable() || sessionClaim.isGranted() || InnerIds.isBoundToNode(info.clientId())) {
+            return false;
+        }
+        ClientRecord known = client.context().delivery().routing().client(info.clientId());
+        InboxPlace place = known == null ? null : known.inbox();
+        return (expirySeconds() > 0 || (resumes() && place != null)) && capacity.refusesSession(place);
     }
 
     /** The bytes that were reserved in the state budget, or -1 if they do not fit. */

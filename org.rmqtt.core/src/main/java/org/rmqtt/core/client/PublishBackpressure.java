@@ -86,18 +86,20 @@ final class PublishBackpressure {
         }
     }
 
-    /** Pauses until no full queue rejects a topic, and then runs an action; never if the connection ends first. */
-    void awaitQueue(String topic, Runnable then) {
+    /** Pauses until no full queue or node rejects a message, and then runs an action; never if the connection ends first. */
+    void awaitCapacity(BooleanSupplier isRejected, Runnable then) {
         client.hold(Hold.FULL_QUEUE);
-        client.context().loop().schedule(() -> pollQueue(topic, then), QUEUE_POLL_MILLIS, TimeUnit.MILLISECONDS);
+        client.context()
+                .loop()
+                .schedule(() -> pollCapacity(isRejected, then), QUEUE_POLL_MILLIS, TimeUnit.MILLISECONDS);
     }
 
-    private void pollQueue(String topic, Runnable then) {
+    private void pollCapacity(BooleanSupplier isRejected, Runnable then) {
         if (!client.isOpen()) {
             return;
         }
-        if (client.context().delivery().isRejected(topic)) {
-            awaitQueue(topic, then);
+        if (isRejected.getAsBoolean()) {
+            awaitCapacity(isRejected, then);
         } else {
             client.release(Hold.FULL_QUEUE);
             then.run();

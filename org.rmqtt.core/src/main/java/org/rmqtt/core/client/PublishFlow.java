@@ -16,6 +16,7 @@ import org.rmqtt.api.plugin.PublishInterceptor;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.tenant.Tenant;
 import org.rmqtt.api.tenant.TenantDecision;
+import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.core.delivery.MessageTime;
 import org.rmqtt.core.delivery.PersistenceTracker;
@@ -317,11 +318,15 @@ final class PublishFlow {
             new RepeatedPublishes(client, routing).answer(message, packetId, delaySeconds);
             return;
         }
-        if (qos != QoS.AT_MOST_ONCE && delaySeconds == NOW && isRejected(message)) {
+        Rejection rejection = qos == QoS.AT_MOST_ONCE ? null : context.rejection(message, delaySeconds != NOW);
+        if (rejection != null) {
             if (v5) {
-                routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, "a queue for this topic is full");
+                routing.refuse(message, qos, packetId, ReasonCode.QUOTA_EXCEEDED, rejection.text());
             } else {
-                client.backpressure().awaitQueue(message.topic(), () -> accept(allowed, qos, packetId, NOW));
+                client.backpressure()
+                        .awaitCapacity(
+                                () -> context.rejection(message, delaySeconds != NOW) != null,
+                                () -> accept(allowed, qos, packetId, delaySeconds));
             }
             return;
         }
@@ -346,10 +351,6 @@ final class PublishFlow {
         } else {
             new DelayedPublishes(client, routing).publish(message, qos, packetId, delaySeconds);
         }
-    }
-
-    private boolean isRejected(Message message) {
-        return message.qos() != QoS.AT_MOST_ONCE && context.delivery().isRejected(message.topic());
     }
 
     /** Refuses a message that cannot be retained if its publisher can be told, and pauses a publisher that outruns the journal. */

@@ -73,6 +73,10 @@ final class SessionClaim {
         return flow.resumes() && wasLeftBehind && services().registry().get(flow.name()) == null;
     }
 
+    boolean isGranted() {
+        return granted != null;
+    }
+
     private boolean isLeftBehindMeanwhile() {
         return flow.resumes() && !wasLeftBehind && services().cluster().isLeftBehind(flow.name());
     }

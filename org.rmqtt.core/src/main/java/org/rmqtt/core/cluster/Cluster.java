@@ -79,6 +79,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
     final SessionLosses losses;
     final JoinHeartbeat joinHeartbeat;
     final CommitProbe probe;
+    final CapacityMonitor capacity;
     final MemberReadiness readiness = new MemberReadiness(this);
     final ClusterReport report = new ClusterReport(this);
     final UnreplicatedData unreplicated = new UnreplicatedData(this);
@@ -129,6 +130,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                 inboxes);
         this.heartbeat = new Heartbeat(this, new Reconciler(env, parts.registry(), parts.side(), parts.log()));
         this.joinHeartbeat = new JoinHeartbeat(env, liveness);
+        this.capacity = new CapacityMonitor(this);
         this.probe = new CommitProbe(env, replica, parts.log());
         parts.side().followLog(hub::applied, hub.reports()::isAppliedEverywhere, heartbeat::catchUp);
         parts.side().setInboxes(standalone);
@@ -143,6 +145,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
                         liveness,
                         witnesses,
                         unreplicated,
+                        capacity,
                         replica,
                         parts.counters()),
                 message -> copies.current(message.topic(), message));
@@ -267,6 +270,7 @@ public final class Cluster implements StateReplica.Watcher, AutoCloseable {
         });
         standalone.install();
         inboxes.leave();
+        capacity.refresh();
         parts.registry().all().forEach(session -> session.residence().resetOwnership());
         replica.takeBack(parts.log()::submit);
         retainedSync.forget();

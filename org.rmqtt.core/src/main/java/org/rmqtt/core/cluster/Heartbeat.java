@@ -29,6 +29,7 @@ final class Heartbeat {
     private final LoopProbe loops;
     private final Reconciler reconciler;
     private final Isolation isolation;
+    private final SessionHandover handover;
     private long lastQuorumNanos;
 
     /** Stands for the log from the start of a plug-in update; null otherwise. */
@@ -43,6 +44,7 @@ final class Heartbeat {
         this.loops = new LoopProbe(cluster.parts.loops());
         this.twoCopiesNanos = cluster.parts.env().nanoTime();
         this.isolation = new Isolation(cluster);
+        this.handover = new SessionHandover(cluster);
         cluster.replica.beforeEntry(isolation::check);
     }
 
@@ -92,6 +94,8 @@ final class Heartbeat {
             if (members > 0) {
                 cluster.inboxes.setPolicy(cluster.settings().replicas().forMembers(members));
             }
+            cluster.capacity.tick();
+            handover.check(member);
             cluster.inboxes.look();
             cluster.parts.delayed().replicate();
             if (cluster.report.replicas().one() == 0) {

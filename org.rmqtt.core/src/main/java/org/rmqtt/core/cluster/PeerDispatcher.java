@@ -2,6 +2,7 @@ package org.rmqtt.core.cluster;
 
 import java.util.function.Supplier;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.cluster.failover.InboxMover;
 import org.rmqtt.core.cluster.failover.LeaveBarrier;
 import org.rmqtt.core.cluster.failover.RejoinBarrier;
@@ -31,6 +32,7 @@ record PeerDispatcher(
         Liveness liveness,
         Witnesses witnesses,
         UnreplicatedData unreplicated,
+        CapacityMonitor capacityMonitor,
         StateReplica replica,
         Counters counters)
         implements PeerItems {
@@ -88,6 +90,11 @@ record PeerDispatcher(
     @Override
     public void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery) {
         inboxes.onFollow(follow, index, message, delivery);
+    }
+
+    @Override
+    public void onStorageReport(long fromNode, Capacity capacity) {
+        capacityMonitor.onReport(fromNode, capacity);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package org.rmqtt.core.delivery;
 
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.Resource;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.routing.SharedGroup;
 
@@ -75,8 +77,8 @@ public interface Forwarder {
     /** A session of this loop is done with a message that another node keeps for its shared group. */
     void settled(Share share);
 
-    /** Tells the other nodes that a member of this loop is full, or has room again. */
-    default void reportFull(SharedPick member, boolean isFull) {}
+    /** Tells all other nodes the capacity of a resource that this loop owns. */
+    default void report(Resource resource, Capacity capacity) {}
 
     /** Gives every other node its copy of a message with RETAIN, or the news of its removal. */
     void retain(Message message, long index, Ticket ticket);

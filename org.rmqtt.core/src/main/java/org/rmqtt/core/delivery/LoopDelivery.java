@@ -16,6 +16,7 @@ import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.TopicIndexes;
 import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.budget.WorkBudget;
+import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.journal.LoopJournal;
 import org.rmqtt.core.journal.NodeJournal;
@@ -25,7 +26,6 @@ import org.rmqtt.core.memory.MemoryBudget;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.retain.RetainedSlot;
 import org.rmqtt.core.routing.FilterRoutes;
-import org.rmqtt.core.routing.FullSessions;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Routing;
@@ -472,10 +472,23 @@ public final class LoopDelivery {
         return forwarder;
     }
 
-    /** Whether a message of a topic would go to a session that is full and rejects publishers. */
-    public boolean isRejected(String topic) {
-        FullSessions full = routing.current().full();
-        return !full.isEmpty() && full.rejects(topic, shared.picker().avoidsFull());
+    /**
+     * Why a QoS 1 or 2 message must not be routed; null if it may.
+     *
+     * @param isStored whether it needs replicas even without a subscriber, as a retained or delayed message does
+     */
+    public Rejection rejection(String topic, boolean isStored) {
+        RoutingTable table = routing.current();
+        if (table.capacity().acceptsAll()) {
+            return null;
+        }
+        return isStored && persistence.journal().node().clusterCapacity().isExhausted()
+                ? Rejection.STORAGE_FULL
+                : table.capacity()
+                        .rejection(
+                                topic,
+                                cache.match(table, topic).routes,
+                                shared.picker().avoidsFull());
     }
 
     /** The routing table in use; any thread. */

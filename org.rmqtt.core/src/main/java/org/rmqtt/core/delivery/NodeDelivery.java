@@ -20,6 +20,7 @@ public final class NodeDelivery implements SharedPicker {
     /** One router for each loop, and a budget for the messages that it holds. */
     public NodeDelivery(Environment env, List<SessionLoop> loops, Routing routing, MemoryBudget budget) {
         journal = new NodeJournal(env);
+        routing.setStorage(journal::clusterCapacity);
         backlog = new Backlog(env);
         picker = new SharedStrategy(env, SharedStrategy.Kind.ROUND_ROBIN, SharedStrategy.STICKY_CACHE_DEFAULT);
         all = new LoopDelivery[loops.size()];

@@ -8,6 +8,8 @@ import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.Origin;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.Resource;
 import org.rmqtt.core.routing.FilterRoutes;
 import org.rmqtt.core.routing.LocalClient;
 import org.rmqtt.core.routing.Share;
@@ -258,9 +260,9 @@ public final class SharedDelivery {
     }
 
     /** Tells the other nodes that a member of this loop is full, or has room again. */
-    public void reportFull(SharedPick member, boolean isFull) {
-        delivery.forwarder().reportFull(member, isFull);
-        broadcast.reportFull(member, isFull);
+    public void report(Resource.GroupMember member, Capacity capacity) {
+        delivery.forwarder().report(member, capacity);
+        broadcast.reportFull(new SharedPick(member.filter(), member.clientId()), capacity != Capacity.AVAILABLE);
     }
 
     /** Picks a member with room for a message that did not fit into a queue; null if there is none, or the strategy forbids it. */

@@ -2,6 +2,7 @@ package org.rmqtt.core.delivery;
 
 import java.util.Locale;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.routing.SharedGroup;
 import org.rmqtt.core.routing.SharedGroup.Member;
@@ -52,7 +53,8 @@ public final class SharedStrategy implements SharedPicker {
     // The rank of a member is the sum of its drawbacks. The lowest rank wins.
     private static final int REMOTE = 1;
     private static final int OFFLINE = 2;
-    private static final int FULL = 4;
+    private static final int SATURATED = 4;
+    private static final int FULL = 8;
 
     /** 2^32 divided by the golden ratio, which spreads similar hash codes evenly. */
     private static final int SPREAD = 0x9E3779B9;
@@ -101,8 +103,9 @@ public final class SharedStrategy implements SharedPicker {
 
     private int rank(Member member) {
         int rank = member.isOnline() ? 0 : OFFLINE;
-        if (avoidsFull && member.isFull(env)) {
-            rank += FULL;
+        Capacity capacity = avoidsFull ? member.capacity(env) : Capacity.AVAILABLE;
+        if (capacity != Capacity.AVAILABLE) {
+            rank += capacity.rejects() ? FULL : SATURATED;
         }
         // in a broadcast cluster, a local queue stands for the members of each peer
         if (kind == Kind.LOCAL && (member.local() == null || InnerIds.isReserved(member.clientId()))) {

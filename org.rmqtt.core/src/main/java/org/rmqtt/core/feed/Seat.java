@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
+import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;
@@ -30,8 +31,8 @@ final class Seat {
                                             .anyMatch(node ->
                                                     client.inbox().copies().contains(node.id())),
                             client.subscriptions().stream()
+                                    .filter(subscription -> !FullMarker.is(subscription))
                                     .map(Subscription::text)
-                                    .filter(text -> !text.equals(Subscription.FULL))
                                     .toList());
         }
     }

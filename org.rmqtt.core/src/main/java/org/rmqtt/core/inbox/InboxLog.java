@@ -234,6 +234,11 @@ public final class InboxLog implements LoopJournal.Syncable {
         sync();
     }
 
+    /** Whether anything waits for a commit. */
+    public boolean hasWaiters() {
+        return firstWaiter != null;
+    }
+
     /** Runs an action when this node has synced everything until now, also what did not advance the position. */
     public void whenSynced(Runnable action) {
         journal.whenKept(action);

@@ -228,6 +228,7 @@ public final class LoopJournal {
 
     private void finish(List<Runnable> group) {
 
+        node.written();
         group.forEach(Runnable::run);
         isGroupInFlight = false;
         if (!fresh.isEmpty() || isAwaited()) {

@@ -3,6 +3,7 @@ package org.rmqtt.core.journal;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.env.Environment;
 
 /** Which journal this node has at present, and whether its inboxes are replicated. Thread-safe. */
@@ -16,6 +17,8 @@ public final class NodeJournal {
     private volatile boolean isIndexFull;
 
     private volatile boolean isRequired;
+    private volatile ClusterCapacity clusterCapacity = ClusterCapacity.AVAILABLE;
+    private volatile Runnable fullListener = () -> {};
 
     /** A node without a journal. */
     public NodeJournal(Environment env) {
@@ -100,6 +103,34 @@ public final class NodeJournal {
     public boolean isUnwritable() {
         JournalAttachment current = journal;
         return current != null && (isIndexFull || current.isUnwritable());
+    }
+
+    /** Whether the journal itself is full or has failed, whatever the memory for its index allows. */
+    public boolean isStorageFull() {
+        JournalAttachment current = journal;
+        return current != null && current.isUnwritable();
+    }
+
+    /** The capacity of the storages of all nodes. */
+    public ClusterCapacity clusterCapacity() {
+        return clusterCapacity;
+    }
+
+    /** Sets that. */
+    public void setClusterCapacity(ClusterCapacity capacity) {
+        clusterCapacity = capacity;
+    }
+
+    /** Sets what runs on a loop after each write to a full journal, before its publishers are acknowledged. */
+    public void whenFull(Runnable listener) {
+        fullListener = listener;
+    }
+
+    void written() {
+        JournalAttachment current = journal;
+        if (isReplicated && current != null && !current.trouble().isEmpty()) {
+            fullListener.run();
+        }
     }
 
     /** Notes that a loop has persistent sessions; that is never reset. */

@@ -168,7 +168,7 @@ final class ItemIntake {
     }
 
     private void settled(long node, SettledProto settled) {
-        RoomReports.receive(hub, node, settled);
+        CapacityReports.receive(hub, node, settled);
         if (settled.getLane() >= 0 && settled.getLane() < hub.laneCount()) {
             SessionLoop keeper = hub.loop(settled.getLane());
             lanes.delivery().after(keeper, () -> settled.getKeptList()

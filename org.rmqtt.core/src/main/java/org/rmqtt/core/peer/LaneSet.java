@@ -15,6 +15,8 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.Resource;
 import org.rmqtt.core.delivery.Congestion;
 import org.rmqtt.core.delivery.Forwarder;
 import org.rmqtt.core.delivery.LoopDelivery;
@@ -69,7 +71,7 @@ public final class LaneSet implements Forwarder {
     private final Rerouting rerouting;
     private final KeptPicks kept;
     private final PickReports reports = new PickReports(this);
-    private final RoomReports rooms;
+    private final CapacityReports capacityReports;
     private final ItemIntake intake;
     private final RetainedQuorum retainedQuorum;
     private final BulkWindows bulkWindows;
@@ -108,7 +110,7 @@ public final class LaneSet implements Forwarder {
         this.tickNanos = hub.env().nanoTime();
         this.rerouting = new Rerouting(this, delivery, hub, counters);
         this.kept = new KeptPicks(hub.env(), counters);
-        this.rooms = new RoomReports(this, hub);
+        this.capacityReports = new CapacityReports(this, hub);
         this.retainedQuorum = new RetainedQuorum(this, hub);
         this.bulkWindows = new BulkWindows(hub, delivery.loop());
         this.intake = new ItemIntake(this, rerouting, hub, counters);
@@ -183,8 +185,8 @@ public final class LaneSet implements Forwarder {
     }
 
     @Override
-    public void reportFull(SharedPick member, boolean isFull) {
-        rooms.add(member, isFull);
+    public void report(Resource resource, Capacity capacity) {
+        capacityReports.add(resource, capacity);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package org.rmqtt.core.peer;
 
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.capacity.Capacity;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.wire.BarrierProto;
 import org.rmqtt.wire.ContentsProto;
@@ -53,6 +54,9 @@ public interface PeerItems {
 
     /** A message that the node before of a client has not acknowledged; on the lane's loop. */
     void onFollow(FollowProto follow, long index, Message message, LoopDelivery delivery);
+
+    /** Another node reports the capacity of its session storage; on the lane's loop. */
+    default void onStorageReport(long fromNode, Capacity capacity) {}
 
     /** A sign of life; on a network thread. */
     void onHeartbeat(long fromNode, HeartbeatProto heartbeat, long applied);

@@ -150,7 +150,9 @@ final class Backfill {
         List<Follower> followers = replicas.followers();
         for (int i = 0; i <= followers.size(); i++) {
             turn = (turn + 1) % (followers.size() + 1);
-            if (turn == followers.size() ? fetch(request) : send(followers.get(turn), request)) {
+            if (turn == followers.size()
+                    ? hasSpace(replicator.ownNode()) && fetch(request)
+                    : hasSpace(followers.get(turn).node) && send(followers.get(turn), request)) {
                 state = State.IN_FLIGHT;
                 timeoutNanos = timeouts.nextNanos();
                 return true;
@@ -164,6 +166,11 @@ final class Backfill {
             syncOwn();
         }
         return false;
+    }
+
+    /** A full node gets only the entries that a client is waiting for, which are soon dropped again. */
+    private boolean hasSpace(long node) {
+        return waiter != null || !replicator.capacity().of(node).rejects();
     }
 
     boolean awaits(long node, long inbox, long term) {

@@ -88,6 +88,14 @@ final class Follower {
         }
     }
 
+    boolean hasUnsentRecords(InboxLog log) {
+        return log.records().ceiling(nextNumber) != null;
+    }
+
+    boolean hasUnsentDrops() {
+        return !dropped.isEmpty();
+    }
+
     boolean hasNews(InboxLog log) {
         return sentPosition < log.position();
     }

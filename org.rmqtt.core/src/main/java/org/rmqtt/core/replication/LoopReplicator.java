@@ -10,6 +10,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.core.flow.BulkWindow;
 import org.rmqtt.core.inbox.InboxLog;
@@ -49,6 +51,7 @@ public final class LoopReplicator {
 
     private int reading;
     private Journal readFrom;
+    private Consumer<String> spaceListener = clientId -> {};
 
     private record Sent(ReplicaSet inbox, Follower follower, long position) {}
 
@@ -212,7 +215,7 @@ public final class LoopReplicator {
 
     /** Returns the size of the change. */
     private int write(ReplicaSet inbox, Follower follower, Map<Long, Batch> batches, int maxBytes) {
-        if (!hasRoom(inbox, follower) || !link.hears(follower.node)) {
+        if (inbox.withholds(follower) || !hasRoom(inbox, follower) || !link.hears(follower.node)) {
             blocked.add(inbox);
             return 0;
         }
@@ -286,6 +289,29 @@ public final class LoopReplicator {
             blocked = new LinkedHashSet<>();
             again.forEach(this::flushSoon);
         }
+    }
+
+    // ---- full nodes
+
+    ClusterCapacity capacity() {
+        return node.clusterCapacity();
+    }
+
+    /** Sets who gets the client id of an inbox that {@linkplain ReplicaSet#needsSpace needs space}; before the first inbox. */
+    public void whenSpaceNeeded(Consumer<String> listener) {
+        spaceListener = listener;
+    }
+
+    void spaceNeeded(ReplicaSet inbox) {
+        spaceListener.accept(inbox.clientId());
+    }
+
+    /** Runs when the capacity of a node changes, and periodically while one is not available. */
+    public void reviewCapacity() {
+        assert loop.isInside();
+        boolean isAnyFull = capacity().nodes().values().stream().anyMatch(Capacity::rejects);
+        all.forEach(inbox -> inbox.reviewCapacity(isAnyFull));
+        unblock();
     }
 
     // ---- nodes come and go

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
@@ -95,6 +96,14 @@ final class PlacementChanges {
             remove(old);
         }
         return old == null || !old.isFilled;
+    }
+
+    /** If a change involves such a node, a command must follow in any case: only that makes the node drop what it has received. */
+    void abandonIf(String clientId, LongPredicate isUnwanted) {
+        Change change = changes.get(clientId);
+        if (change != null && change.nodes.stream().anyMatch(isUnwanted::test)) {
+            unsure.put(clientId, change.configuration);
+        }
     }
 
     private void remove(Change change) {

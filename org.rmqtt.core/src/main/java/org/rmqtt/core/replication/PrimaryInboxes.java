@@ -25,4 +25,7 @@ public interface PrimaryInboxes {
 
     /** Whether the content of an inbox is still to come from a replica; the placement is told when that changes. */
     boolean isRecovering(String clientId);
+
+    /** See {@link ReplicaSet#needsSpace}; the placement is told when that becomes true. */
+    boolean needsSpace(String clientId);
 }

@@ -14,6 +14,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.log.StateLog;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command.NodeRef;
@@ -42,6 +44,7 @@ public final class ReplicaPlacement implements StateObserver {
     private final Map<String, Lack> lacks = new HashMap<>();
     private NodeRef own;
     private ReplicaPolicy policy;
+    private ClusterCapacity capacity = ClusterCapacity.AVAILABLE;
     private Map<Long, NodeRef> nodes = Map.of();
     // written by the one who looks
     private volatile int single;
@@ -106,14 +109,17 @@ public final class ReplicaPlacement implements StateObserver {
      * @param newOwn this node in its present life
      * @param others the other nodes that are up and have been heard of lately
      */
-    public void look(NodeRef newOwn, Collection<NodeRef> others, ReplicaPolicy newPolicy) {
+    public void look(NodeRef newOwn, Collection<NodeRef> others, ReplicaPolicy newPolicy, ClusterCapacity newCapacity) {
         if (!newOwn.equals(own)) {
             forget();
             own = newOwn;
         }
         Map<Long, NodeRef> now = new HashMap<>(Map.of(own.id(), own));
-        others.forEach(node -> now.put(node.id(), node));
-        if (!now.equals(nodes) || !newPolicy.equals(policy)) {
+        others.stream()
+                .filter(node -> newCapacity.of(node.id()) != Capacity.FAILED)
+                .forEach(node -> now.put(node.id(), node));
+        if (!now.equals(nodes) || !newPolicy.equals(policy) || !newCapacity.equals(capacity)) {
+            capacity = newCapacity;
             nodes = now;
             policy = newPolicy;
             touched.addAll(lacks.keySet());
@@ -152,6 +158,7 @@ public final class ReplicaPlacement implements StateObserver {
             return;
         }
         Set<Long> wanted = wanted(clientId, place);
+        changes.abandonIf(clientId, node -> capacity.of(node).rejects() && !wanted.contains(node));
         boolean isTooFew = wanted.size() < policy.minReplicas() && !wanted.containsAll(place.copies());
         boolean isSettled = wanted.equals(Set.copyOf(place.copies()))
                 && !changes.isUnsure(clientId, place.configuration())
@@ -171,24 +178,33 @@ public final class ReplicaPlacement implements StateObserver {
 
     /**
      * The next replicas of an inbox. Publishers wait for a silent replica, so that is replaced by as few nodes as the policy allows;
-     * the rest catch up afterwards.
+     * the rest catch up afterwards. A node that is not available becomes a replica only to reach {@code min_replicas}.
      */
     private Set<Long> wanted(String clientId, InboxPlace place) {
+        boolean needsSpace = !capacity.isAvailable() && led.needsSpace(clientId);
+        boolean leavesFull =
+                (needsSpace || place.isBackfilling()) && capacity.mayReplaceFullFollower(place, nodes::containsKey);
         List<Long> candidates = nodes.keySet().stream()
                 .filter(node -> node != own.id())
+                .filter(node -> !capacity.of(node).rejects()
+                        || (!leavesFull && (needsSpace || place.copies().contains(node))))
                 .sorted((a, b) -> compare(clientId, place, b, a))
                 .toList();
-        long followers = policy.replicas() - 1;
-        if (!nodes.keySet().containsAll(place.copies())) {
-            long answering =
-                    candidates.stream().filter(place.copies()::contains).count();
-            followers = Math.min(followers, Math.max(answering, policy.minReplicas() - 1));
-        }
+        boolean areAllReachable = nodes.keySet().containsAll(place.copies());
+        long preferred = candidates.stream()
+                .filter(node ->
+                        place.copies().contains(node) || (areAllReachable && capacity.of(node) == Capacity.AVAILABLE))
+                .count();
+        long followers = Math.min(policy.replicas() - 1, Math.max(preferred, policy.minReplicas() - 1));
         return Stream.concat(Stream.of(own.id()), candidates.stream().limit(followers))
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 
-    private static int compare(String clientId, InboxPlace place, long a, long b) {
+    private int compare(String clientId, InboxPlace place, long a, long b) {
+        if (capacity.of(a) != capacity.of(b)
+                && place.copies().contains(a) == place.copies().contains(b)) {
+            return capacity.of(b).compareTo(capacity.of(a));
+        }
         // a replica first, then a donor, which has most of the backlog
         int byCopies = Long.compare(place.validUpTo(a), place.validUpTo(b));
         return byCopies != 0

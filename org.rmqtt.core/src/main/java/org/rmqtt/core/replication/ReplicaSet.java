@@ -7,6 +7,8 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.inbox.InboxLog;
 import org.rmqtt.core.inbox.RecordRef;
 import org.rmqtt.core.inbox.RecordSet;
@@ -37,6 +39,7 @@ public final class ReplicaSet implements InboxLog.Followers {
     private Backfill backfill;
 
     private volatile boolean isBackfilling;
+    private volatile boolean needsSpace;
 
     /** Whether the replicator is going to flush this inbox. */
     boolean isQueued;
@@ -171,6 +174,10 @@ public final class ReplicaSet implements InboxLog.Followers {
         if (newPlace.configuration() != place.configuration()) {
             proposed = Set.of();
             abortCatchUp();
+            if (needsSpace) {
+                needsSpace = false;
+                replicator.flushSoon(this);
+            }
         }
         place = newPlace;
         follow();
@@ -265,6 +272,49 @@ public final class ReplicaSet implements InboxLog.Followers {
             }
         }
         return null;
+    }
+
+    // ---- full nodes
+
+    /** Whether the inbox has been in use while a node is full. An idle one keeps its replicas, wherever they are. Any thread. */
+    public boolean needsSpace() {
+        return needsSpace;
+    }
+
+    private void requestSpace() {
+        if (!needsSpace) {
+            needsSpace = true;
+            replicator.spaceNeeded(this);
+        }
+    }
+
+    void reviewCapacity(boolean isAnyFull) {
+        if (!isAnyFull) {
+            needsSpace = false;
+        } else if (log.hasWaiters()) {
+            requestSpace();
+        }
+    }
+
+    /** Whether a follower gets no records because it is full. One that commits cannot do without gets them from its reserve. */
+    boolean withholds(Follower follower) {
+        ClusterCapacity capacity = replicator.capacity();
+        if (!capacity.of(follower.node).rejects() || !follower.hasUnsentRecords(log)) {
+            return false;
+        }
+        if (place.copies().contains(follower.node) || proposed.contains(follower.node) || follower.hasUnsentDrops()) {
+            requestSpace();
+        }
+        return !needsSpace || capacity.mayReplaceFullFollower(place, replicator::hears);
+    }
+
+    /** Whether a full follower cannot be replaced, although other nodes still send messages here. The session must then reject them. */
+    public boolean isBoundToFullFollower() {
+        ClusterCapacity capacity = replicator.capacity();
+        return !capacity.isAvailable()
+                && !capacity.rejectsSessionsOn(capacity.ownNode())
+                && place.copies().stream().anyMatch(node -> capacity.of(node) == Capacity.FULL)
+                && !capacity.mayReplaceFullFollower(place, replicator::hears);
     }
 
     // ---- backfill

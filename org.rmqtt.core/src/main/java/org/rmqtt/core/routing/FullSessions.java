@@ -1,23 +1,24 @@
 package org.rmqtt.core.routing;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.FilterIndex;
+import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.core.topic.DirectTopics;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Subscription;
 
 /**
- * The sessions of all nodes that have the note {@link Subscription#FULL}, and the topics for which they reject publishers. The applier writes;
+ * The sessions of all nodes that have the {@link FullMarker}, and the topics for which they reject publishers. The applier writes;
  * any thread reads.
  */
 public final class FullSessions {
@@ -54,9 +55,9 @@ public final class FullSessions {
     /**
      * Whether a message would go to a full session.
      *
-     * @param avoidsFull whether shared groups skip full members, and so count only if all are full
+     * @param isFullGroup decides for a shared group that has a full member
      */
-    public boolean rejects(String topic, boolean avoidsFull) {
+    boolean rejects(String topic, Predicate<SharedGroup> isFullGroup) {
         FilterIndex<Subscribers> filters = index;
         if (filters == null) {
             return false;
@@ -68,20 +69,14 @@ public final class FullSessions {
         filters.match(topic, matched::add);
         return matched.stream()
                 .anyMatch(each -> !each.plain.isEmpty()
-                        || each.shared.values().stream().anyMatch(filter -> isFullGroup(filter, avoidsFull)));
-    }
-
-    private boolean isFullGroup(TopicFilter filter, boolean avoidsFull) {
-        SharedGroup group = groups.apply(filter);
-        return group != null
-                && !group.readsQueue()
-                && (!avoidsFull
-                        || Arrays.stream(group.members()).allMatch(member -> clients.contains(member.clientId())));
+                        || each.shared.values().stream()
+                                .map(groups)
+                                .anyMatch(group -> group != null && isFullGroup.test(group)));
     }
 
     /** A subscription is new, or has other options. */
     void subscribed(ClientRecord client, Subscription subscription) {
-        if (subscription.matched().equals(Subscription.FULL)) {
+        if (FullMarker.is(subscription)) {
             if (index == null) {
                 index = newIndex.get();
             }
@@ -98,7 +93,7 @@ public final class FullSessions {
             return;
         }
         remove(subscription);
-        if (subscription.matched().equals(Subscription.FULL)) {
+        if (FullMarker.is(subscription)) {
             client.subscriptions().forEach(this::remove);
             clients.remove(client.clientId());
             if (clients.isEmpty()) {

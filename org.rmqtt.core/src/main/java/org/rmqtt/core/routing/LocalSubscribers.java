@@ -1,6 +1,7 @@
 package org.rmqtt.core.routing;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 
@@ -37,4 +38,7 @@ public interface LocalSubscribers {
 
     /** Whether a client is among them; on the client's loop. */
     boolean has(LocalClient client);
+
+    /** Whether a subscriber on any loop passes a test; any thread. */
+    boolean anyMatch(Predicate<LocalSubscription> test);
 }

@@ -1,6 +1,7 @@
 package org.rmqtt.core.routing;
 
 import java.util.List;
+import java.util.function.Predicate;
 import org.rmqtt.api.connection.SharedFrames;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
@@ -125,5 +126,10 @@ public final class LocalSubscription implements FilterRoutes, LocalSubscribers {
     @Override
     public boolean has(LocalClient someClient) {
         return client == someClient && slot != GONE;
+    }
+
+    @Override
+    public boolean anyMatch(Predicate<LocalSubscription> test) {
+        return slot != GONE && test.test(this);
     }
 }

@@ -91,16 +91,26 @@ final class LoopLists implements LocalSubscribers {
 
     @Override
     public boolean has(LocalClient client, String text) {
-        return has(client, subscription -> subscription.has(client, text));
+        return anyMatchOn(client.loop().index(), subscription -> subscription.has(client, text));
     }
 
     @Override
     public boolean has(LocalClient client) {
-        return has(client, subscription -> subscription.has(client));
+        return anyMatchOn(client.loop().index(), subscription -> subscription.has(client));
     }
 
-    private boolean has(LocalClient client, Predicate<LocalSubscription> test) {
-        LocalSubscription[] slots = slots(client.loop().index());
+    @Override
+    public boolean anyMatch(Predicate<LocalSubscription> test) {
+        for (long rest = loopMask; rest != 0; rest &= rest - 1) {
+            if (anyMatchOn(Long.numberOfTrailingZeros(rest), test)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean anyMatchOn(int loop, Predicate<LocalSubscription> test) {
+        LocalSubscription[] slots = slots(loop);
         for (int i = 0; i < slots.length; i++) {
             LocalSubscription subscription = SubscriberList.at(slots, i);
             if (subscription != null && test.test(subscription)) {

@@ -1,13 +1,16 @@
 package org.rmqtt.core.routing;
 
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.state.BrokerState;
 
 /** The routing table of now: it is exchanged as a whole when the log is, or when a snapshot takes the state's place. */
 public final class Routing {
     private volatile RoutingTable current;
     private volatile Function<String, LocalClient> relays = clientId -> null;
+    private Supplier<ClusterCapacity> storage = () -> ClusterCapacity.AVAILABLE;
 
     /** Begins with a table. */
     public Routing(RoutingTable first) {
@@ -39,7 +42,14 @@ public final class Routing {
         // the service may have changed while the table was filled
         next.reindex(indexes(), next.shown());
         next.relayBy(relays);
+        next.capacity().setStorage(storage);
         current = next;
+    }
+
+    /** Sets where all tables find the capacity of the nodes. */
+    public synchronized void setStorage(Supplier<ClusterCapacity> newStorage) {
+        storage = newStorage;
+        current.capacity().setStorage(newStorage);
     }
 
     /** As {@link RoutingTable#relayBy}, for all tables. */

@@ -15,6 +15,7 @@ import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.topic.FilterIndex;
 import org.rmqtt.api.topic.TopicIndexes;
+import org.rmqtt.core.capacity.ReportedCapacity;
 import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.topic.DirectTopics;
@@ -48,6 +49,7 @@ public final class RoutingTable implements StateObserver {
     private final LongAdder sharedSubscriptions = new LongAdder();
     private final AtomicLong stamp = new AtomicLong();
     private final FullSessions full = new FullSessions(() -> indexes().newFilterIndex(), this::group);
+    private final CapacityTable capacity = new CapacityTable(this, full);
     private volatile Function<String, LocalClient> relays = clientId -> null;
     private volatile FilterIndex<FilterRoutes> tree;
     /** The creator of the tree. */
@@ -191,6 +193,11 @@ public final class RoutingTable implements StateObserver {
         return group == null
                 ? filter.isShared() && filter.group().startsWith(WorkQueues.GROUP_PREFIX)
                 : group.readsQueue();
+    }
+
+    /** Which messages are rejected; any thread. */
+    public CapacityTable capacity() {
+        return capacity;
     }
 
     /** The sessions that reject publishers; any thread. */
@@ -540,7 +547,13 @@ public final class RoutingTable implements StateObserver {
         if (filter.isShared()) {
             routes.groupOrNew(filter.group())
                     .put(new SharedGroup.Member(
-                            client, client.owner().id(), local, filter, subscription.options(), new AtomicLong()));
+                            client,
+                            client.owner().id(),
+                            local,
+                            filter,
+                            subscription.options(),
+                            new ReportedCapacity(),
+                            capacity));
         } else if (local == null) {
             routes.addRemote((RemoteNode) route);
         } else {

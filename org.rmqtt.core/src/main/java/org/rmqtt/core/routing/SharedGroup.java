@@ -1,14 +1,14 @@
 package org.rmqtt.core.routing;
 
 import java.util.Arrays;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.api.plugin.SharedSubscriptionStrategy;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ReportedCapacity;
 import org.rmqtt.core.env.Environment;
 import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.InnerIds;
@@ -16,9 +16,6 @@ import org.rmqtt.state.InnerIds;
 /** The members of one shared group of one filter, on all nodes. One thread writes; readers see an unchanging array. */
 public final class SharedGroup {
     private static final Member[] NOBODY = {};
-
-    /** A report of another node that a member is full expires after this time, unless it is renewed. */
-    public static final long FULL_REPORT_SECONDS = 6;
 
     private final String name;
     private final AtomicInteger cursor = new AtomicInteger();
@@ -42,7 +39,8 @@ public final class SharedGroup {
      * @param local where to deliver if this is that node, else null
      * @param filter the whole filter
      * @param options the options
-     * @param fullUntil for a member of another node: when the report that it is full expires, or 0
+     * @param reported what another node has reported of the member's queue
+     * @param table knows whether it rejects publishers
      */
     public record Member(
             ClientRecord client,
@@ -50,7 +48,8 @@ public final class SharedGroup {
             LocalSubscription local,
             TopicFilter filter,
             SubscriptionOptions options,
-            AtomicLong fullUntil)
+            ReportedCapacity reported,
+            CapacityTable table)
             implements SharedSubscriptionStrategy.Member {
         @Override
         public String clientId() {
@@ -67,18 +66,20 @@ public final class SharedGroup {
             return local == null ? client.isOnline() : local.client().isOnline();
         }
 
-        /** Whether its queue has no room, as far as this node knows. */
-        public boolean isFull(Environment env) {
-            if (local != null) {
-                return local.client().isFull();
+        /** Whether it has room for a message, as far as this node knows. */
+        public Capacity capacity(Environment env) {
+            if (table.isFull(this)) {
+                return Capacity.FULL;
             }
-            long until = fullUntil.get();
-            return until != 0 && env.nanoTime() - until < 0;
+            if (local == null) {
+                return reported.get(env);
+            }
+            return local.client().isFull() ? Capacity.SATURATED : Capacity.AVAILABLE;
         }
 
-        /** Records what the member's node has reported. */
-        public void setFull(boolean isFull, Environment env) {
-            fullUntil.set(isFull ? (env.nanoTime() + TimeUnit.SECONDS.toNanos(FULL_REPORT_SECONDS)) | 1 : 0);
+        /** Whether a member with room is to be preferred. */
+        public boolean isFull(Environment env) {
+            return capacity(env) != Capacity.AVAILABLE;
         }
     }
 

@@ -2,6 +2,8 @@ package org.rmqtt.core.session;
 
 import org.rmqtt.api.connection.SessionLoop;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.capacity.Rejection;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.Routed;
 import org.rmqtt.core.env.Environment;
@@ -106,5 +108,19 @@ public final class LoopContext {
         }
         RetainRefusal refusal = RetainedQuota.refusalOf(services, message);
         return refusal == null ? services.retained().refusalOf(message) : refusal;
+    }
+
+    /** Why a message must be rejected for lack of capacity anywhere in the cluster; null if it may be accepted. */
+    public Rejection rejection(Message message, boolean isDelayed) {
+        if (message.qos() == QoS.AT_MOST_ONCE) {
+            return null;
+        }
+        boolean isDeletion = !isDelayed && message.retain() && message.payload().length == 0;
+        Rejection rejection = delivery().rejection(message.topic(), isDelayed || (message.retain() && !isDeletion));
+        // a queue may have room when a delayed message is due, and a deletion frees storage
+        boolean isExempt = rejection == Rejection.QUEUE_FULL
+                ? isDelayed
+                : rejection != null && isDeletion && services().retained().current(message.topic()) != null;
+        return isExempt ? null : rejection;
     }
 }

@@ -4,6 +4,7 @@ import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.core.replication.ReplicaSet;
 
 /**
  * How much one session may queue, and who learns that it is full. {@link Outbound} calls it only for messages that cannot be sent at once.
@@ -25,6 +26,7 @@ final class QueueCapacity {
     private volatile @Nullable SharedOverflow overflow;
 
     private int maxMessages = DEFAULT_MAX_MESSAGES;
+    private boolean isReceiverFull;
 
     QueueCapacity(Session session) {
         this.session = session;
@@ -104,12 +106,27 @@ final class QueueCapacity {
     }
 
     private void updateLimit() {
-        if (limit == null && ((rejectsWhenFull() && policy().usage() > 0) || session.rejectsPublishers())) {
+        if (limit == null
+                && ((rejectsWhenFull() && policy().usage() > 0) || session.rejectsPublishers() || feedsFullNode())) {
             limit = new QueueLimit(session.outbound());
         }
         if (limit != null) {
             limit.update();
         }
+    }
+
+    void setReceiverFull(boolean isFull) {
+        isReceiverFull = isFull;
+        updateLimit();
+    }
+
+    /** Whether its messages would pile up on another node that is full: a follower, or the peer in a broadcast cluster. */
+    boolean feedsFullNode() {
+        ReplicaSet replicas = session.replicas();
+        return (isReceiverFull && session.isOnline())
+                || (replicas != null
+                        && replicas.isBoundToFullFollower()
+                        && session.outbound().queued() > 0);
     }
 
     /** Charges the present size of the queue to the session's tenant. */

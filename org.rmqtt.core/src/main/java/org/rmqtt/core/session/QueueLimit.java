@@ -5,21 +5,20 @@ import java.util.List;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.QoS;
-import org.rmqtt.api.mqtt.SubscriptionOptions;
-import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.FullMarker;
 import org.rmqtt.core.delivery.PersistenceTracker;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
-import org.rmqtt.state.Subscription;
+import org.rmqtt.state.InnerIds;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The policy {@link WhenFull#REJECT} for one session. At its limit the session subscribes to the note {@link Subscription#FULL}, by which every
- * node rejects publishers before it routes their messages. The messages that are in flight by then are queued above the limit. Confined to the
- * session's loop.
+ * Makes one session {@link Capacity#FULL}: at its limit with the policy {@link WhenFull#REJECT}, or while it feeds a full node. It
+ * commits the {@link FullMarker}, by which every node rejects publishers. The messages that are in flight by then are queued above the limit.
+ * Confined to the session's loop.
  */
 final class QueueLimit {
     private static final Logger LOG = LoggerFactory.getLogger(QueueLimit.class);
@@ -27,12 +26,12 @@ final class QueueLimit {
     /** A full queue accepts messages again at this part of its limit. */
     private static final double RESUME = 0.9;
 
-    private static final Command.Filter NOTE = new Command.Filter(
-            TopicFilter.parse(Subscription.FULL).orElseThrow(), SubscriptionOptions.of(QoS.AT_MOST_ONCE));
-
     private final Outbound outbound;
 
-    /** The publishers that wait until the note is committed; null unless it is being added. */
+    /** Whether it is the queue for a peer in a broadcast cluster, which has no configured policy. */
+    private final boolean isLink;
+
+    /** The publishers that wait until the marker is committed; null unless it is being added. */
     private @Nullable List<PendingMessage> publishers;
 
     private boolean isSubmitted;
@@ -40,15 +39,16 @@ final class QueueLimit {
 
     QueueLimit(Outbound outbound) {
         this.outbound = outbound;
+        this.isLink = InnerIds.peerOfLink(outbound.session().clientId()) >= 0;
     }
 
     private Session session() {
         return outbound.session();
     }
 
-    /** Adds or removes the note if the queue has reached or left its limit. */
+    /** Adds or removes the marker if the queue has reached or left its limit. */
     void update() {
-        WhenFull policy = outbound.queuePolicy().whenFull();
+        WhenFull policy = isLink ? WhenFull.DROP_OLDEST : outbound.queuePolicy().whenFull();
         if (isSubmitted
                 || policy == null
                 || session().isEnded()
@@ -56,7 +56,8 @@ final class QueueLimit {
             return;
         }
         boolean isNoted = session().rejectsPublishers();
-        boolean isFull = policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1);
+        boolean isFull = (policy == WhenFull.REJECT && (isNoted ? usage() > RESUME : usage() >= 1))
+                || outbound.capacity().feedsFullNode();
         if (isFull != isNoted) {
             isSubmitted = true;
             publishers = isFull ? new ArrayList<>() : null;
@@ -73,7 +74,7 @@ final class QueueLimit {
                 : Math.max(usage, outbound.memory().usage());
     }
 
-    /** The publisher of a message that is being routed waits for the note, so that no more than its window exceeds the limit. */
+    /** The publisher of a message that is being routed waits for the marker, so that no more than its window exceeds the limit. */
     void delayPublisher(Message message) {
         PendingMessage pending = publishers == null ? null : persistence().pending(message);
         if (publishers != null && pending != null) {
@@ -92,15 +93,17 @@ final class QueueLimit {
         if (isFull && !isLogged) {
             isLogged = true;
             LOG.warn(
-                    "The queue of client {} is full: publishers of its topics are rejected until it drains",
-                    session.clientId());
+                    "The queue of client {} {}: publishers of its topics are rejected until it drains",
+                    session.clientId(),
+                    outbound.capacity().feedsFullNode() ? "needs a node whose storage is full" : "is full");
         }
         long number = session.nextCommandNumber();
-        Command command = isFull
-                ? new Command.Subscribe(
-                        services.node(), session.clientId(), session.epoch(), number, List.of(NOTE), false)
-                : new Command.Unsubscribe(
-                        services.node(), session.clientId(), session.epoch(), number, List.of(Subscription.FULL));
+        Command command = FullMarker.command(
+                isFull ? Capacity.FULL : Capacity.AVAILABLE,
+                services.node(),
+                session.clientId(),
+                session.epoch(),
+                number);
         services.log().submit(command, reply -> session.loop().execute(() -> committed(reply)));
     }
 

@@ -339,6 +339,11 @@ public final class Session implements LocalClient {
         return (rewritten == null ? 0 : rewritten.size()) + (rejectsPublishers() ? 1 : 0);
     }
 
+    /** Sets whether the node to which this session forwards its messages is full. */
+    public void setReceiverFull(boolean isFull) {
+        outbound.capacity().setReceiverFull(isFull);
+    }
+
     /** Whether all nodes reject the publishers of its topics; any thread. */
     public boolean rejectsPublishers() {
         return context.delivery().routing().full().contains(clientId);

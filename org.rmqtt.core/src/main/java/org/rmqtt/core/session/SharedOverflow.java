@@ -5,10 +5,12 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.mqtt.TopicFilter;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ReportedCapacity;
+import org.rmqtt.core.capacity.Resource;
 import org.rmqtt.core.delivery.LoopDelivery;
 import org.rmqtt.core.delivery.SharedPick;
 import org.rmqtt.core.journal.PendingMessage;
-import org.rmqtt.core.routing.SharedGroup;
 
 /**
  * Keeps the messages of shared groups away from a session whose queue is full. It marks the session as full, so that all loops and nodes
@@ -16,7 +18,6 @@ import org.rmqtt.core.routing.SharedGroup;
  * {@link #isFull}.
  */
 final class SharedOverflow {
-    private static final long RENEWAL_SECONDS = SharedGroup.FULL_REPORT_SECONDS / 3;
 
     private final Session session;
 
@@ -46,7 +47,7 @@ final class SharedOverflow {
         isFull = true;
         fullSize = session.outbound().queued();
         if (reported.add(group)) {
-            report(group, true);
+            report(group, Capacity.SATURATED);
         }
         scheduleRenewal();
     }
@@ -60,7 +61,7 @@ final class SharedOverflow {
             return false;
         }
         // the sender has missed the report, and the target must not return the message
-        report(group, true);
+        report(group, Capacity.SATURATED);
         // a publisher that is waiting for this session waits for the target instead
         PendingMessage publisher =
                 entry.stored() == null ? null : delivery().persistence().pending(entry.message());
@@ -90,18 +91,18 @@ final class SharedOverflow {
 
     private void clear() {
         isFull = false;
-        reported.forEach(group -> report(group, false));
+        reported.forEach(group -> report(group, Capacity.AVAILABLE));
         reported.clear();
     }
 
-    private void report(TopicFilter group, boolean full) {
-        delivery().shared().reportFull(new SharedPick(group.text(), session.clientId()), full);
+    private void report(TopicFilter group, Capacity capacity) {
+        delivery().shared().report(new Resource.GroupMember(session.clientId(), group.text()), capacity);
     }
 
     private void scheduleRenewal() {
         if (!isRenewalScheduled) {
             isRenewalScheduled = true;
-            session.loop().schedule(this::renew, RENEWAL_SECONDS, TimeUnit.SECONDS);
+            session.loop().schedule(this::renew, ReportedCapacity.RENEWAL_SECONDS, TimeUnit.SECONDS);
         }
     }
 
@@ -113,7 +114,7 @@ final class SharedOverflow {
             clear();
         } else if (isFull) {
             reported.removeIf(group -> !delivery().has(session, group));
-            reported.forEach(group -> report(group, true));
+            reported.forEach(group -> report(group, Capacity.SATURATED));
             scheduleRenewal();
         }
     }

@@ -9,6 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.rmqtt.core.capacity.ClusterCapacity;
 import org.rmqtt.core.log.ReplyHandler;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
@@ -38,6 +39,11 @@ class ReplicaPlacementTest {
         public void fill(String clientId, long configuration, Set<Long> nodes, LongConsumer done) {
             ReplicaPlacementTest.this.fill(
                     clientId, configuration, nodes, isFilled -> done.accept(isFilled ? 0 : FAILED));
+        }
+
+        @Override
+        public boolean needsSpace(String clientId) {
+            return false;
         }
 
         @Override
@@ -94,7 +100,7 @@ class ReplicaPlacementTest {
     }
 
     private void look(Long... others) {
-        keeper.look(node(1), List.of(others).stream().map(this::node).toList(), policy);
+        keeper.look(node(1), List.of(others).stream().map(this::node).toList(), policy, ClusterCapacity.AVAILABLE);
     }
 
     private List<Long> copies(String client) {
@@ -202,7 +208,7 @@ class ReplicaPlacementTest {
         connect("c");
         InboxPlace before = state.client("c").inbox();
         isLogThere = false;
-        keeper.look(node(1), List.of(), policy);
+        keeper.look(node(1), List.of(), policy, ClusterCapacity.AVAILABLE);
         assertThat(kept).as("without the silent one").hasSize(1);
         isLogThere = true;
         look(2L);
@@ -221,8 +227,8 @@ class ReplicaPlacementTest {
         up(2);
         up(3);
         fillsAtOnce = false;
-        keeper.look(node(1), List.of(node(2)), policy);
-        keeper.look(node(1), List.of(node(3)), policy);
+        keeper.look(node(1), List.of(node(2)), policy, ClusterCapacity.AVAILABLE);
+        keeper.look(node(1), List.of(node(3)), policy, ClusterCapacity.AVAILABLE);
         assertThat(filled).containsExactly(Set.of(1L, 2L), Set.of(1L, 3L));
         filling.get(0).accept(false);
         filling.get(1).accept(true);
@@ -238,11 +244,11 @@ class ReplicaPlacementTest {
         apply(new Command.NodeDown(node(2), 0));
         up(3);
         fillsAtOnce = false;
-        keeper.look(node(3), List.of(), policy);
+        keeper.look(node(3), List.of(), policy, ClusterCapacity.AVAILABLE);
         assertThat(keeper.waiting()).isEqualTo(1);
         assertThat(keeper.single()).isZero();
         apply(new Command.GiveUp(List.of(1L, 2L), 0));
-        keeper.look(node(3), List.of(), policy);
+        keeper.look(node(3), List.of(), policy, ClusterCapacity.AVAILABLE);
         assertThat(keeper.waiting()).isZero();
     }
 

@@ -69,6 +69,11 @@ public final class InnerIds {
         return INNER + "publisher/" + node + "/" + name + "/" + number;
     }
 
+    /** Whether it is an internal session that serves one node, and so is of no use elsewhere while that node is up. */
+    public static boolean isBoundToNode(String clientId) {
+        return isReserved(clientId) && nodeOfFeed(clientId) != 0;
+    }
+
     /** The node of a feed's queue; -1 for any other client. */
     public static long nodeOfFeed(String clientId) {
         Matcher parts = isReserved(clientId) ? OF_FEED.matcher(clientId) : null;

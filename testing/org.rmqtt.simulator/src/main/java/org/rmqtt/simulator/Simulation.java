@@ -38,6 +38,7 @@ public final class Simulation {
     private final List<Fault> faults;
     private final Set<Integer> skipped;
     private final boolean stallsAtCommits;
+    private final Optional<QuotaCheck> quotas;
 
     /** Faults that begin as soon as a repeated message is acknowledged. */
     private final List<Fault> inAmbush = new ArrayList<>();
@@ -73,6 +74,9 @@ public final class Simulation {
         this.stallsAtCommits = swarm.contains(FaultKind.STALL);
         new Durability(cluster, workload.clients(), timeline).watch();
         this.faults = Draws.faults(dice, swarm, cluster.nodes().size());
+        this.quotas = cluster.nodes().size() > 1 && dice.oneIn(3)
+                ? Optional.of(new QuotaCheck(cluster, dice.split()))
+                : Optional.empty();
     }
 
     /** Sends a line for everything that happens to a reader. */
@@ -111,7 +115,10 @@ public final class Simulation {
             }
             audit();
             retained().verifyReplay(dice.pick(cluster.nodes()));
-            if (cluster.nodes().size() > 1 && dice.oneIn(3)) {
+            if (quotas.isPresent()) {
+                awaitSteadyState();
+                quotas.get().run();
+            } else if (cluster.nodes().size() > 1 && dice.oneIn(3)) {
                 awaitSteadyState();
                 TransferCheck.run(cluster, dice);
             }

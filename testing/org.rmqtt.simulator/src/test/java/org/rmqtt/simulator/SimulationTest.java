@@ -60,6 +60,8 @@ class SimulationTest {
                         Coverage.counted(Counter.DROPPED_QUEUE_FULL),
                         Coverage.counted(Counter.KEEP_ALIVE_TIMEOUT),
                         "publishers of its topics are rejected",
+                        "The session storage is full",
+                        "handing persistent sessions over",
                         IsolationProbe.MEASURED_UNDER_FAULT);
         for (String path : List.of(
                 Coverage.COMPACTION, Coverage.EVICTION, Coverage.MULTI_PART_MOVE, Coverage.MULTI_PART_CATCH_UP)) {

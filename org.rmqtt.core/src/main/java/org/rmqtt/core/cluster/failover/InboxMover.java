@@ -155,6 +155,9 @@ public final class InboxMover implements StateObserver, Inboxes {
                     new BackfillScheduler(env, loop, new LoopBackfillLink(this, loop, hub.progress()), rate));
         }
         this.keeper = new ReplicaPlacement(clients, allClients, new LocalPrimaries(registry), log, this::lookSoon);
+        for (LoopReplicator each : copies) {
+            each.whenSpaceNeeded(keeper::recheck);
+        }
         this.thread = thread;
         this.lastLookNanos = nodeDelivery.journal().env().nanoTime();
         hub.whenSilenceChanges(() -> {
@@ -261,10 +264,16 @@ public final class InboxMover implements StateObserver, Inboxes {
         if (isMember) {
             List<NodeRef> heard =
                     hub.peers().stream().filter(node -> hub.hears(node.id())).toList();
-            keeper.look(hub.own(), heard, policy);
+            keeper.look(hub.own(), heard, policy, journal().clusterCapacity());
         } else {
             keeper.forget();
         }
+    }
+
+    /** A node is full, or has space again; any thread. */
+    public void reviewCapacity() {
+        onLoops(LoopReplicator::reviewCapacity);
+        lookSoon();
     }
 
     /** Whether sessions would be gone with this node; the cluster's thread. */

@@ -34,6 +34,13 @@ record LocalPrimaries(SessionRegistry registry) implements PrimaryInboxes {
     }
 
     @Override
+    public boolean needsSpace(String clientId) {
+        Session session = registry.get(clientId);
+        ReplicaSet inbox = session == null ? null : session.replicas();
+        return inbox != null && inbox.needsSpace();
+    }
+
+    @Override
     public boolean isRecovering(String clientId) {
         Session session = registry.get(clientId);
         return session != null && session.residence().isRecovering();

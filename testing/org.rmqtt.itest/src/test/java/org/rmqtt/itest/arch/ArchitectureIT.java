@@ -156,9 +156,10 @@ class ArchitectureIT {
     @CsvSource({
         "env, env",
         "topic, topic",
-        "journal, env|journal",
+        "capacity, env|capacity",
+        "journal, env|capacity|journal",
         "inbox, env|journal|memory|metrics|routing|delivery|inbox",
-        "replication, env|journal|memory|log|inbox|replication"
+        "replication, env|capacity|journal|memory|log|inbox|replication"
     })
     void packagesDependOnLowerOnesOnly(String name, String allowed) {
         noClasses()

@@ -12,7 +12,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
@@ -35,6 +37,9 @@ final class Model {
     final Map<String, Boolean> users = new TreeMap<>();
     /** Whether each plug-in that was ever started at run time still runs. */
     final Map<String, Boolean> plugins = new TreeMap<>();
+
+    /** Parts of the ERROR lines that are no violation. */
+    final Set<String> expectedErrors = new TreeSet<>(Set.of(FELIX_RACE));
 
     private final Site site;
     private final Fleet fleet;
@@ -250,7 +255,8 @@ final class Model {
         try (DirectoryStream<Path> logs = Files.newDirectoryStream(site.directory, "rmqtt-*.log")) {
             for (Path log : logs) {
                 assertThat(Files.readAllLines(log).stream()
-                                .filter(line -> (line.contains(" ERROR ") && !line.contains(FELIX_RACE))
+                                .filter(line -> (line.contains(" ERROR ")
+                                                && expectedErrors.stream().noneMatch(line::contains))
                                         || line.contains(Production.MARKER)))
                         .as("errors and credentials in " + log)
                         .isEmpty();

@@ -55,6 +55,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("grow-from-one", 0, each -> !each.isCluster(), true, GrowthStep::run),
             new Step("move-backlog", 1, Deployment::isCluster, false, BacklogStep::run),
             new Step("narrow-link", 1, Deployment::isCluster, false, NarrowLinkStep::run),
+            new Step("full-node", 1, any -> true, true, FullNodeStep::run),
             new Step("restore", 1, any -> true, true, NodeSteps::restore),
             new Step("fill-sessions", 1, any -> true, true, stage -> FillSteps.run(stage, new Fill.Sessions(0))),
             new Step(

@@ -543,7 +543,13 @@ public final class SimClient {
 
     private static boolean mayRefuse(SimNode node, Published message) {
         return node.isStorageFull()
-                || node.broker().nodeDelivery().on(node.process().current()).isRejected(message.topic());
+                || node.broker()
+                                .nodeDelivery()
+                                .on(node.process().current())
+                                .rejection(
+                                        message.deliveredTopic(),
+                                        message.retain() || !message.topic().equals(message.deliveredTopic()))
+                        != null;
     }
 
     /** The text of a payload, without its padding. */

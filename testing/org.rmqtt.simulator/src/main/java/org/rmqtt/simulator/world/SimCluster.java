@@ -38,6 +38,7 @@ public final class SimCluster {
     private boolean expectsDamage;
     private boolean expectsWrongClock;
     private boolean expectsLoss;
+    private boolean expectsFullStorage;
 
     /**
      * How the nodes are configured.
@@ -103,6 +104,7 @@ public final class SimCluster {
                 || template.contains("Failed to persist the last journal writes")
                 || template.contains("Journal compaction failed")
                 || template.contains("gracefully timed out")
+                || (expectsFullStorage && template.startsWith("The session storage is full"))
                 || expectsWrongClock && template.contains("ahead of the leader's")
                 || expectsLoss && template.startsWith("Session {}")
                 || level == Level.ERROR && isExpectedSalvage(text.get());
@@ -136,6 +138,10 @@ public final class SimCluster {
     /** From now on the commands of a node may be refused, because its clock is wrong and it hears no other. */
     public void expectWrongClock() {
         expectsWrongClock = true;
+    }
+
+    void expectFullStorage() {
+        expectsFullStorage = true;
     }
 
     /** From now on a node may report that a session has lost all its replicas. */

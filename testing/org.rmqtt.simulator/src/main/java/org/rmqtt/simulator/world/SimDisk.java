@@ -36,6 +36,10 @@ public final class SimDisk {
     private final int syncMicros;
     private int slowMillis;
     private boolean isFull;
+
+    /** What other programs leave to the journal. */
+    private long usableBytes = CAPACITY;
+
     private int syncFailurePercent;
     private int directoryCallsUntilDeath;
     private Runnable death = () -> {};
@@ -115,6 +119,11 @@ public final class SimDisk {
     /** Whether writes fail for lack of space. */
     public void setFull(boolean full) {
         isFull = full;
+    }
+
+    /** Another program takes all free space. What the journal frees afterwards can be written again. */
+    public void fillUp() {
+        usableBytes = size();
     }
 
     /** So many percent of the fsyncs fail. As on Linux, the data of a failed one stays in the cache and is never written. */
@@ -362,7 +371,9 @@ public final class SimDisk {
 
         @Override
         public void write(ByteBuffer source, long position) throws IOException {
-            if (isFull) {
+            if (isFull
+                    || (usableBytes < CAPACITY
+                            && SimDisk.this.size() + position + source.remaining() - size() > usableBytes)) {
                 throw new IOException("No space left on device");
             }
             byte[] bytes = new byte[source.remaining()];
@@ -471,7 +482,7 @@ public final class SimDisk {
 
         @Override
         public long free() {
-            return CAPACITY - size();
+            return usableBytes - size();
         }
 
         @Override

@@ -28,6 +28,7 @@ public final class SimNode {
     private final SimDisk disk;
     private final Dice dice;
     private int starts;
+    private long quotaBytes;
     private Supplier<Journal> journals = this::diskJournal;
     private boolean isStorageEnabled = true;
     private Runnable beforeEnd = () -> {};
@@ -200,6 +201,7 @@ public final class SimNode {
     SimNode(SimCluster cluster, long id) {
         this.cluster = cluster;
         this.id = id;
+        this.quotaBytes = cluster.settings().journalBytes();
         this.dice = cluster.scheduler().dice().split();
         this.disk = new SimDisk(cluster.scheduler(), cluster.coverage());
     }
@@ -327,7 +329,22 @@ public final class SimNode {
         return broker() != null && broker().nodeDelivery().journal().readable() != null;
     }
 
-    boolean isStorageFull() {
+    /** The quota of its journal. */
+    public long quotaBytes() {
+        return quotaBytes;
+    }
+
+    /** Sets {@code storage.disk.max_size} of this node alone. It may report a full storage from now on. */
+    public void setQuota(long bytes) {
+        quotaBytes = bytes;
+        cluster.expectFullStorage();
+        if (life != null && life.journal instanceof DiskJournal files) {
+            files.setMostBytes(bytes);
+        }
+    }
+
+    /** Whether its storage is full or has failed. */
+    public boolean isStorageFull() {
         return life != null && life.storage != null && !life.storage.trouble().isEmpty();
     }
 
@@ -429,9 +446,7 @@ public final class SimNode {
 
     private Journal diskJournal() {
         return disk.openJournal(
-                process(),
-                cluster.settings().journalBytes(),
-                cluster.settings().limits().segmentBytes());
+                process(), quotaBytes, cluster.settings().limits().segmentBytes());
     }
 
     /** From its next start on, the storage plug-in offers this journal instead of the disk. */

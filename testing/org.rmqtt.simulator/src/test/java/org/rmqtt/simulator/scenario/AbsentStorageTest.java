@@ -55,7 +55,8 @@ class AbsentStorageTest extends ClusterScenario {
 
     private void expectNoAcknowledgement() {
         send();
-        cluster.scheduler().runFor(30_000);
+        // beyond the grace period, but before a cluster node hands its sessions over
+        cluster.scheduler().runFor(cluster.nodes().size() == 1 ? 30_000 : 13_000);
         assertThat(publisher.acknowledged()).hasSize(published.size() - 1);
     }
 
@@ -106,6 +107,16 @@ class AbsentStorageTest extends ClusterScenario {
         operate(node::startStorage);
         awaitAcknowledgement();
         assertThat(publisher.isConnected()).isTrue();
+        expectAllAfterPowerLoss();
+    }
+
+    @Test
+    void aClusterNodeWhoseStorageStaysAbsentHandsItsSessionsOver() {
+        start(3, BACKLOG);
+        operate(node::suspendStorage);
+        expectNoAcknowledgement();
+        awaitAcknowledgement();
+        assertThat(cluster.log().state().client("subscriber").inbox().copies()).containsExactly(2L, 3L);
         expectAllAfterPowerLoss();
     }
 

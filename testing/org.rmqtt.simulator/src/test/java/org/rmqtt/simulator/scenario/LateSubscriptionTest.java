@@ -49,7 +49,8 @@ class LateSubscriptionTest extends ClusterScenario {
         SimClient subscriber = persistent("subscriber", 1);
         SimClient publisher = clean("publisher", 2);
         settle();
-        cluster.node(1).disk().setFull(true);
+        cluster.node(1).suspendStorage();
+        settle();
         publisher.publish("t", "before", QoS.AT_LEAST_ONCE);
         settle();
         subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
@@ -57,7 +58,7 @@ class LateSubscriptionTest extends ClusterScenario {
         until("the later message has arrived", () -> subscriber.hasReceived("after"));
 
         connect(subscriber, 3);
-        cluster.node(1).disk().setFull(false);
+        cluster.node(1).startStorage();
         until("both messages are acknowledged", publisher::isQuiet);
         settle();
 

@@ -112,7 +112,8 @@ class RetainedDurabilityTest extends ClusterScenario {
     @Test
     void aNodeThatHadNoRoomForTheMessageDoesNotCount() {
         start(ReplicaPolicy.DEFAULT);
-        terminate(3);
+        // it confirms nothing, but is not reported as full yet, so node 1 accepts the messages
+        cluster.node(3).suspendStorage();
         cluster.node(2).disk().setFull(true);
         retain("reveals that the disk is full", 0);
         settle();

@@ -75,6 +75,8 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     private volatile GroupCommit groups;
 
     private volatile Quota quota;
+    private volatile Ballast ballast;
+    private volatile long freeBytes;
 
     private volatile boolean isClosing;
 
@@ -129,6 +131,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         folder = opener.open();
         store = new SegmentStore(folder, counts);
         try {
+            ballast = new Ballast(folder);
             quota = Quota.of(mostBytes, folder.total());
             groups = new GroupCommit(store, store.open());
             recovered = new Position(folder.where(""), groups.intake().last());
@@ -142,6 +145,9 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         SegmentStore opened = store;
         Scrubber.start(opened, care, () -> store == opened && !isClosing);
         rest();
+        if (!shortage.isEmpty()) {
+            takeCare(0);
+        }
     }
 
     @Override
@@ -303,7 +309,8 @@ public final class DiskJournal implements ResumableJournal, Closeable {
     /** False if it must be tried again. */
     private boolean turn() {
         try {
-            groups.turn(segmentBytes());
+            // publishers must find the journal full as soon as they are acknowledged
+            groups.turn(segmentBytes(), this::checkQuota);
             if (!failure.isEmpty()) {
                 LOG.info("The journal is writable again");
                 failure = "";
@@ -318,6 +325,7 @@ public final class DiskJournal implements ResumableJournal, Closeable {
                 LOG.atError().setCause(unforeseen).log("{}; retrying every second, and publishers are paused", reason);
             }
             failure = reason;
+            takeCare(0);
             return false;
         }
     }
@@ -343,30 +351,50 @@ public final class DiskJournal implements ResumableJournal, Closeable {
         if (store == null) {
             return;
         }
+        if (!failure.isEmpty()) {
+            ballast.release();
+        }
         try {
             quota = Quota.of(mostBytes, folder.total());
             while (!isClosing && store.compact(segmentBytes(), !shortage.isEmpty())) {
                 measure();
             }
             measure();
+            reserveSpace();
         } catch (IOException e) {
             LOG.error("Journal compaction failed in {}: {}", folder.where(""), e.getMessage());
+            ballast.release();
         }
         if (!shortage.isEmpty()) {
             takeCare(1);
         }
     }
 
+    /** A journal with a single segment has nothing to compact, and so needs no ballast. */
+    private void reserveSpace() throws IOException {
+        if (!isClosing
+                && failure.isEmpty()
+                && store.segments().count() > 1
+                && ballast.resize(Math.min(segmentBytes(), quota.leastFree()), quota.minFree(true))) {
+            takeCare(1);
+        }
+    }
+
+    private void measure() throws IOException {
+        freeBytes = folder.free();
+        checkQuota();
+    }
+
     /** Two threads look, and one after the other, so that the last to look is right. */
-    private synchronized void measure() throws IOException {
+    private synchronized void checkQuota() {
         Quota now = quota;
         String before = shortage;
         long used = store.segments().bytes();
         String found = "";
         if (now.isUsedUp(used, !before.isEmpty())) {
             found = folder.where("") + " uses " + used + " of " + now.bytes() + " bytes";
-        } else if (folder.free() < now.leastFree()) {
-            found = folder.where("") + " is on a disk with " + folder.free() + " bytes free";
+        } else if (freeBytes < now.minFree(!before.isEmpty())) {
+            found = folder.where("") + " is on a disk with " + freeBytes + " bytes free";
         }
         shortage = found;
         if (found.isEmpty() && !before.isEmpty()) {

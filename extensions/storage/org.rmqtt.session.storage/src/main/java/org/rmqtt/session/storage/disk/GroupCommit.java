@@ -89,6 +89,11 @@ final class GroupCommit {
 
     /** Writes all that has come and tells those who wait for it, if nobody holds it; throws if that must be tried again. */
     void turn(long segmentBytes) throws IOException {
+        turn(segmentBytes, () -> {});
+    }
+
+    /** The same, with an action between the write and its callbacks. */
+    void turn(long segmentBytes, Runnable written) throws IOException {
         Group group;
         synchronized (this) {
             if (held > 0 || isHandedOver) {
@@ -119,6 +124,7 @@ final class GroupCommit {
                 return;
             }
         }
+        written.run();
         group.calls().forEach(GroupCommit::call);
     }
 

@@ -22,6 +22,11 @@ record Quota(long bytes, long leastFree) {
         return new Quota(most, Math.min(2 * MOST_SEGMENT_BYTES, total / (2 * SEGMENTS)));
     }
 
+    /** The free space of the disk below which the journal is full. One that was full needs more, so that it does not flap. */
+    long minFree(boolean wasFull) {
+        return wasFull ? leastFree + leastFree / 4 : leastFree;
+    }
+
     /** How long a segment gets before the next one begins. */
     long segmentBytes() {
         return Math.min(MOST_SEGMENT_BYTES, bytes / SEGMENTS);

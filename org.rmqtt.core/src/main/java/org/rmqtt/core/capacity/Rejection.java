@@ -1,0 +1,20 @@
+package org.rmqtt.core.capacity;
+
+/** Why a message is rejected before it is routed. */
+public enum Rejection {
+    /** A receiver's queue is at its limit. */
+    QUEUE_FULL("a queue for this topic is full"),
+    /** A node that would have to persist it has no space. */
+    STORAGE_FULL("the session storage is full on a node that must persist this message");
+
+    private final String text;
+
+    Rejection(String text) {
+        this.text = text;
+    }
+
+    /** The Reason String for the publisher. */
+    public String text() {
+        return text;
+    }
+}

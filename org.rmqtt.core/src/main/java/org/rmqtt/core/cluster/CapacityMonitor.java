@@ -1,0 +1,117 @@
+package org.rmqtt.core.cluster;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.core.capacity.Capacity;
+import org.rmqtt.core.capacity.ClusterCapacity;
+import org.rmqtt.core.capacity.ReportedCapacity;
+import org.rmqtt.core.capacity.Resource;
+import org.rmqtt.core.env.Environment;
+import org.rmqtt.core.journal.NodeJournal;
+import org.rmqtt.core.journal.StorageProbe;
+import org.rmqtt.state.Command.NodeRef;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the capacity of this node's storage, and combines the reports of all nodes into a {@link ClusterCapacity}. Thread-safe. Only the first
+ * loop reports, so that the reports stay in order.
+ */
+final class CapacityMonitor {
+    private static final Logger LOG = LoggerFactory.getLogger(CapacityMonitor.class);
+
+    private final Cluster cluster;
+    private final Environment env;
+    private final NodeJournal journal;
+    private final SessionLoop loop;
+    private final StorageProbe probe;
+    private final AtomicBoolean isSampleDue = new AtomicBoolean();
+
+    /** Guarded by this. */
+    private final Map<NodeRef, ReportedCapacity> reports = new HashMap<>();
+
+    private volatile Capacity own = Capacity.AVAILABLE;
+
+    CapacityMonitor(Cluster cluster) {
+        this.cluster = cluster;
+        this.env = cluster.parts.env();
+        this.journal = cluster.parts.nodeDelivery().journal();
+        this.loop = cluster.parts.loops().get(0);
+        this.probe = new StorageProbe(journal);
+        journal.whenFull(() -> {
+            if (!own.rejects()) {
+                sampleSoon();
+            }
+        });
+    }
+
+    /** With each heartbeat: renews this node's report, and expires those of others. */
+    void tick() {
+        if (own != Capacity.AVAILABLE || journal.isStorageFull()) {
+            sampleSoon();
+        }
+        refresh();
+        if (!journal.clusterCapacity().isAvailable()) {
+            cluster.inboxes.reviewCapacity();
+        }
+    }
+
+    private void sampleSoon() {
+        if (loop.isInside()) {
+            sample();
+        } else if (isSampleDue.compareAndSet(false, true)) {
+            loop.execute(this::sample);
+        }
+    }
+
+    private void sample() {
+        isSampleDue.set(false);
+        own = probe.sample();
+        cluster.hub.lanes(loop).report(new Resource.Storage(), own);
+        refresh();
+    }
+
+    synchronized void onReport(long node, Capacity capacity) {
+        NodeRef peer = cluster.hub.peer(node);
+        if (peer != null) {
+            reports.computeIfAbsent(peer, key -> new ReportedCapacity()).set(capacity, env);
+            refresh();
+        }
+    }
+
+    /** Recomputes the view from the reports and the members. */
+    synchronized void refresh() {
+        reports.keySet().retainAll(cluster.hub.peers());
+        Map<Long, Capacity> nodes = new TreeMap<>(Map.of(cluster.parts.nodeId(), own));
+        for (NodeRef peer : cluster.hub.peers()) {
+            ReportedCapacity reported = reports.get(peer);
+            nodes.put(peer.id(), reported == null ? Capacity.AVAILABLE : reported.get(env));
+        }
+        ClusterCapacity before = journal.clusterCapacity();
+        ClusterCapacity now = !journal.isReplicated() || nodes.values().stream().allMatch(Capacity.AVAILABLE::equals)
+                ? ClusterCapacity.AVAILABLE
+                : new ClusterCapacity(
+                        cluster.parts.nodeId(), nodes, cluster.inboxes.policy().minReplicas());
+        if (!now.equals(before)) {
+            journal.setClusterCapacity(now);
+            cluster.inboxes.reviewCapacity();
+            loop.execute(() -> logChanges(before, now));
+        }
+    }
+
+    private void logChanges(ClusterCapacity before, ClusterCapacity now) {
+        for (NodeRef peer : cluster.hub.peers()) {
+            boolean rejects = now.of(peer.id()).rejects();
+            if (rejects && !before.of(peer.id()).rejects()) {
+                LOG.warn(
+                        "The session storage of node {} is full or failing: it gets no new replicas, and messages for its persistent sessions are rejected",
+                        peer.id());
+            } else if (!rejects && before.of(peer.id()).rejects()) {
+                LOG.info("Node {} no longer reports a full session storage", peer.id());
+            }
+        }
+    }
+}
