@@ -68,6 +68,7 @@ public final class Simulation {
         this.scheduler = cluster.scheduler();
         this.timeline = new Timeline(cluster);
         this.workload = new Workload(cluster, dice.split());
+        timeline.setClients(workload.clients());
         timeline.setOverflows(new QueueOverflows(workload, timeline)::mayHaveDropped);
         List<FaultKind> swarm = Draws.swarm(dice, kinds, cluster.nodes().size());
         this.budget = new FaultBudget(cluster, timeline);

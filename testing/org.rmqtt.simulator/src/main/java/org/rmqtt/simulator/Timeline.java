@@ -2,12 +2,14 @@ package org.rmqtt.simulator;
 
 import java.util.BitSet;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
 import org.rmqtt.core.broker.Broker;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.simulator.kernel.SimProcess;
 import org.rmqtt.simulator.world.Coverage;
+import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimCluster;
 import org.rmqtt.simulator.world.SimNode;
 import org.rmqtt.state.Command;
@@ -65,8 +67,14 @@ final class Timeline implements FaultTimeline {
 
     private BiPredicate<String, ClientHistory.Publication> overflows = (clientId, sent) -> false;
 
+    private List<SimClient> clients = List.of();
+
     Timeline(SimCluster cluster) {
         this.cluster = cluster;
+    }
+
+    void setClients(List<SimClient> newClients) {
+        clients = newClients;
     }
 
     void setOverflows(BiPredicate<String, ClientHistory.Publication> newOverflows) {
@@ -181,6 +189,11 @@ final class Timeline implements FaultTimeline {
     @Override
     public boolean hadWrongClock(long from, long to) {
         return has(Event.WRONG_CLOCK, ANY_NODE, from, to);
+    }
+
+    @Override
+    public boolean wasSlow(ClientHistory subscriber, long from, long to) {
+        return clients.stream().anyMatch(client -> client.id().equals(subscriber.id()) && client.wasSlow(from, to));
     }
 
     @Override

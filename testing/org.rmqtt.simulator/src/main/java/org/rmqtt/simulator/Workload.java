@@ -1,5 +1,6 @@
 package org.rmqtt.simulator;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -8,6 +9,7 @@ import org.rmqtt.api.mqtt.MessageProperties;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.simulator.kernel.Dice;
 import org.rmqtt.simulator.kernel.Scheduler;
+import org.rmqtt.simulator.world.Pace;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
@@ -21,6 +23,7 @@ final class Workload {
     private static final long TICK_MILLIS = 200;
     private static final long CONNECT_TIMEOUT_MILLIS = 15_000;
     private static final int MAX_MESSAGES = 1000;
+    private static final int SHORT_RETRY_MILLIS = 3000;
 
     /** Above the sizes from which the broker stores and accounts a payload separately. */
     private static final int LARGE_PAYLOAD = 20_000;
@@ -151,6 +154,11 @@ final class Workload {
         if (dice.oneIn(2)) {
             addShortQueue(dice.oneIn(3) ? WhenFull.REJECT : WhenFull.DROP_OLDEST);
         }
+        if (dice.oneIn(2)) {
+            SimClient slow = add("slow", dice.oneIn(4)).withRetryInterval(Duration.ofMillis(SHORT_RETRY_MILLIS));
+            slow.subscribe("t/#", dice.pick(RELIABLE));
+            changePace(slow, false);
+        }
         for (int i = dice.between(2, 4); i > 0; i--) {
             SimClient publisher = add("pub" + i, i > 1 && dice.oneIn(4));
             publishers.add(newest());
@@ -160,6 +168,14 @@ final class Workload {
                         publisher.isMqtt5() && publisher.isDurable() && dice.oneIn(2) ? dice.between(1, 5) : 0);
             }
         }
+    }
+
+    /** While the workload is active, a client is slow, and in between does not read at all for a part of its retry interval. */
+    private void changePace(SimClient client, boolean stalls) {
+        Pace pace = stalls ? Pace.STALLED : Pace.draw(dice, SHORT_RETRY_MILLIS);
+        client.setPace(isActive ? pace : Pace.UNLIMITED);
+        int millis = stalls || !isActive ? dice.between(100, SHORT_RETRY_MILLIS / 4) : dice.between(2000, 10_000);
+        scheduler.afterMillis(millis, () -> changePace(client, !stalls));
     }
 
     /** Adds a subscriber whose queue fills up, and may shorten those of the shared group. The other queues have room for everything. */
@@ -269,6 +285,7 @@ final class Workload {
     /** While it is not active, clients only reconnect and finish what they have begun. */
     void setActive(boolean active) {
         isActive = active;
+        actors.forEach(actor -> actor.client.setPace(Pace.UNLIMITED));
     }
 
     /** Publishes and moves clients within the next milliseconds: races need traffic at the moment of a fault. */

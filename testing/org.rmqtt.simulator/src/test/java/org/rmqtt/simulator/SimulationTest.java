@@ -57,6 +57,8 @@ class SimulationTest {
                         TransferCheck.MEASURED,
                         Coverage.PACKET_ID_WRAP,
                         Coverage.RETRANSMISSIONS,
+                        Coverage.UNWRITABLE,
+                        Coverage.SLOW_DELIVERY,
                         Coverage.counted(Counter.DROPPED_QUEUE_FULL),
                         Coverage.counted(Counter.KEEP_ALIVE_TIMEOUT),
                         "publishers of its topics are rejected",

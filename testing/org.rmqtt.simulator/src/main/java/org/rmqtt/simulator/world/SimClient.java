@@ -78,6 +78,8 @@ public final class SimClient {
     private int maxQueued = LONG_QUEUE;
     private Duration retryInterval = Duration.ofSeconds(20);
     private Pace pace = Pace.UNLIMITED;
+    private long slowFromMillis = NEVER;
+    private long slowUntilMillis = NEVER;
     private int keepAliveSeconds;
     private long lastWriteMillis;
     private boolean isDeaf;
@@ -289,6 +291,17 @@ public final class SimClient {
     /** Applies at once, also to the packets that are in transit. */
     public void setPace(Pace newPace) {
         pace = newPace;
+        if (pace.equals(Pace.UNLIMITED)) {
+            slowUntilMillis = Math.min(slowUntilMillis, now());
+        } else {
+            slowFromMillis = Math.min(slowFromMillis, now());
+            slowUntilMillis = NEVER;
+        }
+    }
+
+    /** Whether an interval overlaps the time from its first limited pace to the end of its last one. */
+    public boolean wasSlow(long from, long to) {
+        return slowFromMillis <= to && from <= slowUntilMillis;
     }
 
     Pace pace() {

@@ -24,6 +24,11 @@ public interface FaultTimeline {
         return false;
     }
 
+    /** Whether a subscriber, or its link, was made slow in an interval, so that messages may have expired in its queue. */
+    default boolean wasSlow(ClientHistory subscriber, long from, long to) {
+        return false;
+    }
+
     /** Whether a broker has reached a configured limit, and reported a drop that may be this message for this session. */
     default boolean hasReportedDrop(ClientHistory subscriber, int session, Publication sent) {
         return false;

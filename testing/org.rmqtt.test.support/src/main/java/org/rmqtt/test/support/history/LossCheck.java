@@ -95,6 +95,7 @@ final class LossCheck {
         // the lifetime begins when a broker accepts the message, which may be from a later transmission
         long expiry = sent.is(Flag.RETRANSMITTED) ? sent.lastReadMillis() + sent.lifetimeMillis() : firstExpiry;
         return !timeline.isSteady(sent.sentMillis(), expiry)
+                || timeline.wasSlow(subscriber, sent.sentMillis(), expiry)
                 || subscriber.connections().stream()
                         .noneMatch(each -> each.acceptedMillis() < sent.sentMillis()
                                 && each.endMillis() > expiry
