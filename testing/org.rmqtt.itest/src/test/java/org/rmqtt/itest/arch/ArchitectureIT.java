@@ -159,7 +159,7 @@ class ArchitectureIT {
         "capacity, env|capacity",
         "journal, env|capacity|journal",
         "inbox, env|journal|memory|metrics|routing|delivery|inbox",
-        "replication, env|capacity|journal|memory|log|inbox|replication"
+        "replication, env|capacity|flow|journal|memory|log|inbox|replication"
     })
     void packagesDependOnLowerOnesOnly(String name, String allowed) {
         noClasses()
