@@ -27,7 +27,9 @@ final class PeerRequests {
         this.mesh = mesh;
         this.node = node;
         this.progress = new ProgressClock(mesh.host.env());
-        this.window = new BulkWindow(mesh.host.env(), mesh.bulkRate, this::schedule);
+        this.window = new BulkWindow(mesh.host.env(), mesh.bulkRate, (task, nanos) -> {
+            var unused = schedule(task, nanos);
+        });
     }
 
     private Future<?> schedule(Runnable task, long nanos) {
