@@ -123,7 +123,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "max_publishes_per_second",
             description = "Maximum number of PUBLISH packets per second on one connection; 0 for no limit. The broker"
-                    + " stops reading from a connection while it exceeds the limit.")
+                    + " delays the packets that exceed the limit.")
     @Takes(from = "0", change = NEW)
     int max__publishes__per__second() default 0;
 
@@ -131,7 +131,7 @@ import org.rmqtt.api.config.Takes;
     @AttributeDefinition(
             name = "max_bytes_per_second",
             description = "Maximum number of bytes per second received on one connection; 0 for no limit. The broker "
-                    + "delays the packets that exceed the limit.")
+                    + "stops reading from a connection while it exceeds the limit.")
     @Takes(value = Takes.Form.SIZE_OR_ZERO, from = "64", to = "4GB", change = NEW)
     String max__bytes__per__second() default "0";
 
