@@ -46,7 +46,7 @@ final class Bridge implements BridgeControl {
     private final Feed feed;
 
     /** Null if dead letters are not stored. */
-    private final DeadLetterStore deadLetters;
+    private final BridgeDeadLetters deadLetters;
 
     private final Thread thread;
 
@@ -93,8 +93,8 @@ final class Bridge implements BridgeControl {
         flow(false);
         deadLetters = settings.number("dead_letters.max_messages") == 0
                 ? null
-                : new DeadLetterStore(site, settings.flag("on_every_node"));
-        site.setDeadLetters(deadLetters == null ? null : deadLetters.feed());
+                : new BridgeDeadLetters(site, settings.flag("on_every_node"));
+        site.setDeadLetters(deadLetters == null ? null : deadLetters.store().feed());
         thread.start();
     }
 
@@ -397,24 +397,27 @@ final class Bridge implements BridgeControl {
                 last.words(),
                 last.millis(),
                 site.meters().counters(),
-                site.meters().gauges(site.queue(), deadLetters == null ? 0 : deadLetters.count()));
+                site.meters()
+                        .gauges(
+                                site.queue(),
+                                deadLetters == null ? 0 : deadLetters.store().count()));
     }
 
     @Override
     public String warning() {
-        return warning.isEmpty() && deadLetters != null && deadLetters.count() > 0
+        return warning.isEmpty() && deadLetters != null && deadLetters.store().count() > 0
                 ? "has dead letters; retry or purge them"
                 : warning;
     }
 
     @Override
     public List<DeadLetter> deadLetters(int limit) {
-        return deadLetters == null ? List.of() : deadLetters.list(limit);
+        return deadLetters == null ? List.of() : deadLetters.store().list(limit);
     }
 
     @Override
     public long retryDeadLetters(String id) {
-        return deadLetters == null ? 0 : deadLetters.retry(id);
+        return deadLetters == null ? 0 : deadLetters.store().retry(id);
     }
 
     @Override

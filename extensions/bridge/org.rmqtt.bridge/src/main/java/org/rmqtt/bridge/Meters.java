@@ -35,7 +35,6 @@ final class Meters {
     private long sampledNanos = System.nanoTime();
     private long saidNanos = sampledNanos - QUIET_NANOS;
     private final AtomicLong ofQueue = new AtomicLong();
-    private final AtomicLong ofStore = new AtomicLong();
     private long passed;
     private long rate;
     private long waitedMillis;
@@ -85,16 +84,10 @@ final class Meters {
         }
     }
 
-    /** The same for the dead-letter store. */
-    void storeHasDropped(long all) {
-        long more = all - ofStore.getAndSet(all);
-        if (more > 0) {
-            add(Count.DEAD_LETTERS_DROPPED, more);
-            if (maySay()) {
-                LOG.warn(
-                        "Bridge {} dropped dead letters: its store is full or was purged, or they exceeded dead_letters.max_age",
-                        name);
-            }
+    void deadLettersDropped(long count) {
+        add(Count.DEAD_LETTERS_DROPPED, count);
+        if (maySay()) {
+            LOG.warn("Bridge {} dropped dead letters: its store is full, or they exceeded dead_letters.max_age", name);
         }
     }
 

@@ -16,12 +16,16 @@ import org.rmqtt.api.mqtt.UserProperty;
 final class Envelope {
     private static final int PROPERTIES = 2;
 
+    /** The name of the second property, which the time of publication follows. Earlier releases ignore the name, and write no time. */
+    private static final String REASON = "reason@";
+
     private Envelope() {}
 
     /** As a message that a node creates now. */
     static Message wrap(Message message, String reason, long node, long nowMillis) {
-        List<UserProperty> users = new ArrayList<>(
-                List.of(new UserProperty("topic", message.topic()), new UserProperty("reason", reason)));
+        List<UserProperty> users = new ArrayList<>(List.of(
+                new UserProperty("topic", message.topic()),
+                new UserProperty(REASON + message.createdMillis(), reason)));
         users.addAll(message.properties().userProperties());
         Origin origin = message.origin();
         return new Message(
@@ -40,9 +44,16 @@ final class Envelope {
             return stored;
         }
         List<UserProperty> users = stored.properties().userProperties();
-        return stored.withTopic(users.get(0).value())
-                .withProperties(with(
-                        stored.properties(), MessageProperties.NO_EXPIRY, users.subList(PROPERTIES, users.size())));
+        String name = users.get(1).name();
+        return new Message(
+                users.get(0).value(),
+                stored.payload(),
+                stored.qos(),
+                stored.retain(),
+                with(stored.properties(), MessageProperties.NO_EXPIRY, users.subList(PROPERTIES, users.size())),
+                stored.origin(),
+                name.startsWith(REASON) ? Long.parseLong(name.substring(REASON.length())) : stored.createdMillis(),
+                stored.number());
     }
 
     static String reason(Message stored) {

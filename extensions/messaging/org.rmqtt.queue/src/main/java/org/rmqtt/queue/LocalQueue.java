@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.deadletter.DeadLetterStore;
+import org.rmqtt.api.deadletter.DropMeter;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.lease.WorkQueue;
 import org.rmqtt.api.lease.WorkQueues;
@@ -26,7 +26,7 @@ final class LocalQueue {
     private final Link.Context context;
     private final WorkQueue store;
     private final DropMeter drops;
-    private final DeadLetters deadLetters;
+    private final QueueDeadLetters deadLetters;
     private final Agent agent;
     private final AtomicBoolean isFlushDue = new AtomicBoolean();
 
@@ -56,8 +56,8 @@ final class LocalQueue {
         this.context = new Link.Context(definition.name(), new Ticks(), this::send);
         this.store = core.open(definition.settings(), leases -> loop.execute(() -> leased(leases)));
         this.agent = new Agent(definition, core, store::isOwnedBy, context, counters, loop, this::flushSoon);
-        this.drops = new DropMeter(store, counters, QueueCounters.Name.DROPPED);
-        this.deadLetters = new DeadLetters(host, definition, store, counters, loop);
+        this.drops = new DropMeter(store);
+        this.deadLetters = new QueueDeadLetters(host, definition, store, counters, loop);
     }
 
     void start() {
@@ -91,7 +91,7 @@ final class LocalQueue {
         } else {
             stopDispatching();
         }
-        drops.tick();
+        counters.add(QueueCounters.Name.DROPPED, drops.poll());
         deadLetters.tick();
         flush();
     }
@@ -171,7 +171,7 @@ final class LocalQueue {
         gauges.put("bytes", stored.bytes());
         gauges.put("in_flight", (long) inFlight);
         gauges.put("consumers", (long) consumers);
-        gauges.put("dead_letters", deadLetters.store().queue().messages());
+        gauges.put("dead_letters", deadLetters.store().count());
         return new QueueControl.View(
                 definition.name(),
                 definition.topicFilter(),
@@ -184,18 +184,17 @@ final class LocalQueue {
     }
 
     CompletionStage<Long> purge() {
-        return withDeadLetters(unused -> drops.purge(loop));
+        return drops.purge();
     }
 
-    /** Runs an operation on the queue's loop. */
-    <T> CompletionStage<T> withDeadLetters(Function<DeadLetters, CompletionStage<T>> operation) {
-        return CompletableFuture.completedFuture(deadLetters).thenComposeAsync(operation, loop);
+    DeadLetterStore<?> deadLetters() {
+        return deadLetters.store();
     }
 
     /** The messages stay stored, and a queue of the same name can be opened at once. */
     void close() {
         store.close();
-        deadLetters.store().close();
+        deadLetters.store().feed().close();
         loop.execute(() -> {
             isClosed = true;
             agent.close();

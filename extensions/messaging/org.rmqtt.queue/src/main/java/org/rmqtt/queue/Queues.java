@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.broker.BrokerRuntime;
 import org.rmqtt.api.connection.SessionLoop;
+import org.rmqtt.api.deadletter.DeadLetterStore;
 import org.rmqtt.api.lease.Mailbox;
 import org.rmqtt.api.lease.WorkQueues;
 import org.rmqtt.api.plugin.FilterInterceptor;
@@ -104,7 +105,7 @@ public final class Queues implements QueueControl, FilterInterceptor, AutoClosea
     private CompletionStage<Void> readStored() {
         return core.stored().thenAccept(all -> {
             Set<String> names = all.stream()
-                    .map(name -> name.replace(DeadLetters.SUFFIX, ""))
+                    .map(name -> name.replace(DeadLetterStore.SUFFIX, ""))
                     .collect(Collectors.toSet());
             stored.addAll(names);
             stored.retainAll(names);
@@ -125,9 +126,9 @@ public final class Queues implements QueueControl, FilterInterceptor, AutoClosea
     }
 
     private <T> CompletionStage<T> withDeadLetters(
-            String name, T otherwise, Function<DeadLetters, CompletionStage<T>> operation) {
+            String name, T otherwise, Function<DeadLetterStore<?>, CompletionStage<T>> operation) {
         return queue(name)
-                .map(queue -> queue.withDeadLetters(operation))
+                .map(queue -> operation.apply(queue.deadLetters()))
                 .orElseGet(() -> CompletableFuture.completedFuture(otherwise));
     }
 
@@ -162,7 +163,7 @@ public final class Queues implements QueueControl, FilterInterceptor, AutoClosea
         }
         // another node may have deleted it
         return core.delete(name)
-                .thenCombine(core.delete(name + DeadLetters.SUFFIX), Boolean::logicalOr)
+                .thenCombine(core.delete(name + DeadLetterStore.SUFFIX), Boolean::logicalOr)
                 .thenApply(existed -> {
                     stored.remove(name);
                     return existed;

@@ -1,0 +1,114 @@
+package org.rmqtt.bridge;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
+import org.rmqtt.api.config.Table;
+import org.rmqtt.api.deadletter.DeadLetterStore;
+import org.rmqtt.api.feed.Feed;
+import org.rmqtt.api.feed.FeedSettings;
+import org.rmqtt.api.lease.WorkQueue;
+import org.rmqtt.api.mqtt.Message;
+
+/** Connects a bridge to its {@link DeadLetterStore}, whose steps run on the bridge's thread. */
+final class BridgeDeadLetters implements DeadLetterStore.Owner {
+    private static final long STEP_NANOS = TimeUnit.SECONDS.toNanos(1);
+    private static final long READY_SECONDS = 2;
+
+    private final Site site;
+    private final DeadLetterStore<Feed> store;
+
+    /** Publishes the retries; it does not depend on the bridge's connection. */
+    private Inlet inlet;
+
+    private long nextStepNanos = System.nanoTime();
+    private volatile boolean isWoken;
+
+    BridgeDeadLetters(Site site, boolean onEveryNode) {
+        this.site = site;
+        this.inlet = new Inlet(site);
+        Table settings = site.settings();
+        int max = settings.number("dead_letters.max_messages");
+        int window = Math.max(1, Math.min(DeadLetterStore.MAX_LISTED, max / 2));
+        Duration maxAge = settings.duration("dead_letters.max_age");
+        FeedSettings feed = new FeedSettings(
+                site.name() + DeadLetterStore.SUFFIX,
+                Set.of(),
+                Set.of(),
+                window,
+                Math.max(1, max - window),
+                settings.size("dead_letters.max_size"),
+                maxAge,
+                onEveryNode);
+        this.store = new DeadLetterStore<>(this, System::currentTimeMillis, maxAge, reader -> site.runtime()
+                .feed(feed, batch -> reader.accept(DeadLetterStore.leasesOf(batch))));
+    }
+
+    DeadLetterStore<Feed> store() {
+        return store;
+    }
+
+    /** Waits briefly for a new store to exist. A dead letter that comes before that fails its connection, and is sent again. */
+    void awaitReady() throws InterruptedException, ExecutionException {
+        store.feed()
+                .ready()
+                .thenApply(ready -> true)
+                .toCompletableFuture()
+                .completeOnTimeout(false, READY_SECONDS, TimeUnit.SECONDS)
+                .get();
+        // drops are counted from here on
+        store.step();
+    }
+
+    @Override
+    public DeadLetter decode(String id, Message stored) {
+        Rejection letter = Rejection.decode(stored);
+        return new DeadLetter(id, letter.isIncoming(), letter.reason(), stored.createdMillis(), letter.message());
+    }
+
+    @Override
+    public CompletionStage<?> requeue(WorkQueue.Lease letter) {
+        return inlet.retry(Rejection.decode(letter.message()));
+    }
+
+    @Override
+    public void wake() {
+        isWoken = true;
+        site.wake();
+    }
+
+    @Override
+    public void dropped(long count) {
+        site.meters().deadLettersDropped(count);
+    }
+
+    /** Unlike that of a queue, the drop counter of a bridge includes purged letters. */
+    CompletionStage<Long> purge(String id) {
+        return store.purge(id).thenApply(count -> {
+            site.meters().add(Meters.Count.DEAD_LETTERS_DROPPED, count);
+            return count;
+        });
+    }
+
+    void step() {
+        if (!isWoken && System.nanoTime() - nextStepNanos < 0) {
+            return;
+        }
+        isWoken = false;
+        nextStepNanos = System.nanoTime() + STEP_NANOS;
+        if (inlet.hasFailed()) {
+            inlet.close();
+            inlet = new Inlet(site);
+        }
+        store.step();
+    }
+
+    /** After the thread of the bridge has ended. The letters stay stored. */
+    void close() {
+        inlet.close();
+        store.feed().close();
+    }
+}
