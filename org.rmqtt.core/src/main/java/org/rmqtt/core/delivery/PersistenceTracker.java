@@ -183,9 +183,9 @@ public final class PersistenceTracker {
         return awaited.all();
     }
 
-    /** What the publisher of a message waits for; null unless the message is being routed. */
+    /** What the publisher of a message waits for; null for QoS 0, and unless the message is being routed. */
     public PendingMessage pending(Message message) {
-        return message == current ? tracked(message) : null;
+        return message == current && message.qos() != QoS.AT_MOST_ONCE ? tracked(message) : null;
     }
 
     /** Whether so much is on its way to those who keep it that publishers have to wait. */

@@ -2,11 +2,17 @@ package org.rmqtt.core.inbox;
 
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.wire.KeptEntryProto;
@@ -22,7 +28,11 @@ public final class EvictedQueue {
     private static final int RUN_BYTES = 32;
 
     private final Inbox inbox;
-    private final NumberQueue numbers = new NumberQueue();
+
+    /** The messages that a scan has passed. They precede the others. */
+    private NumberQueue scanned = new NumberQueue();
+
+    private NumberQueue numbers = new NumberQueue();
     private long weight;
     private boolean hasShares;
     long recoveredBytes;
@@ -34,7 +44,7 @@ public final class EvictedQueue {
 
     /** How many messages there are. */
     public int size() {
-        return numbers.size();
+        return scanned.size() + numbers.size();
     }
 
     /** The size of the topics and payloads that recovery has left in the journal. */
@@ -44,7 +54,7 @@ public final class EvictedQueue {
 
     /** Whether there is no message. */
     public boolean isEmpty() {
-        return numbers.size() == 0;
+        return size() == 0;
     }
 
     /** Whether any message may have come by a shared subscription. */
@@ -60,7 +70,7 @@ public final class EvictedQueue {
     public boolean add(InboxEntry entry, boolean isFirst) {
         long number = entry.evict();
         if (number != 0 && isFirst) {
-            numbers.addFirst(number);
+            front().addFirst(number);
             hasShares |= entry.share() != null;
             weigh();
         } else if (number != 0) {
@@ -91,21 +101,25 @@ public final class EvictedQueue {
      */
     public int readable(int max, Runnable whenMore) {
         RecordSet records = inbox.log().records();
-        int count = numbers.countLeading(max, number -> {
+        int count = front().countLeading(max, number -> {
             RecordRef record = records.get(number);
             return record == null || record.kind() != RecordKind.ABSENT;
         });
         return count > 0 || isEmpty() || inbox.log().awaitBackfill(whenMore) ? count : Math.min(max, size());
     }
 
+    private NumberQueue front() {
+        return scanned.size() > 0 ? scanned : numbers;
+    }
+
     private void weigh() {
-        long now = (long) RUN_BYTES * numbers.runs();
+        long now = (long) RUN_BYTES * (scanned.runs() + numbers.runs());
         inbox.delivery().memory().weigh((int) (now - weight));
         weight = now;
     }
 
     private long removeFirst() {
-        long number = numbers.removeFirst();
+        long number = front().removeFirst();
         weigh();
         return number;
     }
@@ -163,6 +177,64 @@ public final class EvictedQueue {
         } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
             return null;
         }
+    }
+
+    /** Messages that a scan has read. They are still queued. */
+    public final class Page {
+        private final Set<Long> wanted;
+        private final Map<Long, StoredRecord> found = new HashMap<>();
+
+        private Page(Set<Long> wanted, List<StoredRecord> records) {
+            this.wanted = wanted;
+            records.forEach(record -> found.put(record.number(), record));
+        }
+
+        /** False if some could not be read, for example before their backfill. */
+        public boolean isComplete() {
+            return found.size() == wanted.size();
+        }
+
+        /** Advances the scan, and takes out the messages that pass a test. */
+        public List<InboxEntry> takeIf(Predicate<Message> test) {
+            List<InboxEntry> taken = new ArrayList<>();
+            while (inbox.log().isOpen() && numbers.size() > 0 && wanted.contains(numbers.first())) {
+                long number = numbers.removeFirst();
+                StoredRecord record = found.get(number);
+                InboxEntry entry = record == null ? null : parse(record);
+                if (entry != null
+                        && test.test(entry.message())
+                        && inbox.log().records().load(number, entry)) {
+                    taken.add(entry);
+                } else {
+                    scanned.addLast(number);
+                }
+            }
+            weigh();
+            return taken;
+        }
+    }
+
+    /**
+     * Reads the next messages of a scan through the whole queue.
+     *
+     * @param taker gets them on the loop
+     * @return false at the end, where nothing is read and the scan is rewound
+     */
+    public boolean scan(int count, Journal journal, Consumer<Page> taker) {
+        if (numbers.size() == 0) {
+            numbers = scanned;
+            scanned = new NumberQueue();
+            return false;
+        }
+        Set<Long> wanted = new LinkedHashSet<>();
+        numbers.countLeading(count, wanted::add);
+        RecordSet records = inbox.log().records();
+        records.attachAsSource();
+        RecordReader.read(
+                journal,
+                wanted.stream().map(records::get).filter(Objects::nonNull).toList(),
+                found -> inbox.journal().loop().execute(() -> taker.accept(new Page(wanted, found))));
+        return true;
     }
 
     /** Drops the oldest messages. */

@@ -63,6 +63,10 @@ final class NumberQueue {
         return count;
     }
 
+    long first() {
+        return runs.getFirst().first;
+    }
+
     long removeFirst() {
         Run first = runs.getFirst();
         if (--first.count == 0) {

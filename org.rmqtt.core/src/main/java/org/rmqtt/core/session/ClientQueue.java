@@ -4,9 +4,11 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.rmqtt.api.event.DropReason;
 import org.rmqtt.api.journal.Journal;
+import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.inbox.EvictedQueue;
 import org.rmqtt.core.inbox.InboxEntry;
@@ -37,6 +39,9 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Null as long as all messages are in memory. */
     private Far far;
+
+    /** Null until the queue is short of room. */
+    private ExpirySweep sweep;
 
     /** What comes behind the first messages. */
     private final class Far {
@@ -147,7 +152,7 @@ final class ClientQueue implements Iterable<Queued> {
     boolean add(Queued entry) {
         if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow())
                 >= outbound.maxQueued()) {
-            if (entry.qos() == QoS.AT_MOST_ONCE || isEmpty()) {
+            if (entry.isBestEffort() || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
                 return false;
             }
@@ -162,7 +167,7 @@ final class ClientQueue implements Iterable<Queued> {
             outbound.dropForMemory(entry);
             return false;
         }
-        last().put(entry);
+        put(entry);
         return true;
     }
 
@@ -172,7 +177,7 @@ final class ClientQueue implements Iterable<Queued> {
             if (!leaveOne()) {
                 // what is not kept yet will be soon, and its publisher waits for that
                 boolean isKeptSoon = entry.stored() != null && (mayLeave() || !isForJournal);
-                return isKeptSoon || last().makeRoomFor(entry);
+                return !entry.isBestEffort() && (isKeptSoon || last().makeRoomFor(entry));
             }
         }
         return true;
@@ -180,11 +185,13 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Brings back a message of an earlier process, the oldest first. */
     void put(Queued entry) {
+        noteExpiry(entry.message());
         last().put(entry);
     }
 
     /** Takes back a message that is older than all others. */
     void putFirst(Queued entry) {
+        noteExpiry(entry.message());
         near.putFirst(entry);
     }
 
@@ -222,6 +229,42 @@ final class ClientQueue implements Iterable<Queued> {
             far.shelf.drop(1);
             outbound.droppedUnread(1);
         }
+    }
+
+    // ---- expired messages behind the head
+
+    /** Starts to drop them, if there may be any. */
+    void sweepExpired() {
+        if (!outbound.session().residence().isRecovering()) {
+            sweep = sweep == null ? new ExpirySweep(outbound) : sweep;
+            sweep.startIfDue();
+        }
+    }
+
+    private void noteExpiry(Message message) {
+        if (sweep != null) {
+            sweep.note(message);
+        }
+    }
+
+    /** Takes out the messages in memory that pass a test, up to a limit. */
+    List<Queued> takeIf(Predicate<Queued> test, int max) {
+        List<Queued> taken = new ArrayList<>();
+        near.takeIf(test, taken, max);
+        if (far != null) {
+            far.late.takeIf(test, taken, max);
+        }
+        return taken;
+    }
+
+    /** The messages that are only in the journal; may be null if there are none. */
+    EvictedQueue evicted() {
+        return far == null ? null : far.shelf;
+    }
+
+    /** A message has been taken out of {@link #evicted}. */
+    void evictedRemoved(Message message) {
+        far.bytes = far.unread() == 0 ? 0 : Math.max(0, far.bytes - FeedQueue.bytesOf(message));
     }
 
     // ---- what does not fit into memory
@@ -374,6 +417,7 @@ final class ClientQueue implements Iterable<Queued> {
                 dropped--;
                 outbound.drop(Queued.of(entry), DropReason.QUEUE_FULL);
             } else {
+                noteExpiry(entry.message());
                 near.put(Queued.of(entry));
             }
         }

@@ -20,8 +20,11 @@ public final class FeedQueue implements QueuePolicy {
     private static final int DROPS_IN_A_TURN = 4096;
     /** The rest of a longer queue is left to the journal: the collector would stop all clients to copy it. */
     private static final int SHORT = 8192;
-    /** Messages of QoS 0 are only in memory. */
+    /** QoS 0 messages are dropped while so many messages are in memory. */
     private static final int MOST_IN_MEMORY = 65_536;
+
+    /** From this usage on, a work queue also looks for expired messages behind its head. */
+    private static final double SWEEP_USAGE = 0.5;
 
     private final Outbound outbound;
     private final long node;
@@ -152,12 +155,21 @@ public final class FeedQueue implements QueuePolicy {
                 || !outbound.session().isReplicated();
     }
 
+    /** No publisher waits for such a message, so it stays in memory while the journal has no room. */
+    @Override
+    public boolean persistsQos0() {
+        return leases != null
+                && outbound.session().inbox().stores(QoS.AT_LEAST_ONCE)
+                && outbound.session().context().delivery().persistence().hasRoom();
+    }
+
     /** A message of QoS 0 pushes no other one out. */
     @Override
     public boolean admits(Queued entry) {
-        return entry.qos() != QoS.AT_MOST_ONCE
+        return !entry.isBestEffort()
                 || outbound.queue().inMemory() < MOST_IN_MEMORY
                         && (whenFull != WhenFull.REJECT || usage() < 1)
+                        && (entry.stored() == null || !outbound.session().rejectsPublishers())
                         && outbound.queue().bytes() + bytesOf(entry.message()) <= maxBytes;
     }
 
@@ -251,6 +263,9 @@ public final class FeedQueue implements QueuePolicy {
 
     /** What waits, and how many messages are under way. */
     public Feed.Queue view() {
+        if (leases != null && usage() >= SWEEP_USAGE) {
+            outbound.queue().sweepExpired();
+        }
         outbound.drain();
         Queued head = outbound.queue().peek();
         long oldest = head == null ? 0 : head.message().createdMillis();

@@ -159,7 +159,7 @@ public final class Outbound {
         return queueDeliveries;
     }
 
-    /** For a full session, whose client may be offline: drops the expired messages at the head of the queue. */
+    /** For a full session, whose client may be offline: drops the expired messages. */
     void reviewLimit() {
         long now = session.context().env().currentTimeMillis();
         for (Queued head = queue.peek(); head != null && isExpired(head, now); head = queue.peek()) {
@@ -168,6 +168,7 @@ public final class Outbound {
         if (queue.peek() == null) {
             queue.readAhead();
         }
+        queue.sweepExpired();
         drain();
     }
 
@@ -177,7 +178,7 @@ public final class Outbound {
     }
 
     /** A message has been routed to this session; {@code share} is the shared subscription by which it came, or null. */
-    void accept(Message message, QoS qos, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
+    void accept(Message message, QoS granted, boolean retain, int[] subscriptionIds, SharedFrames frames, Share share) {
         if (!queuePolicy.wants(message, share) || share == null && session.hasGotFromStore(message)) {
             return;
         }
@@ -189,6 +190,7 @@ public final class Outbound {
         if (debt != null && !message.retain()) {
             debt.sendBefore(message);
         }
+        QoS qos = granted == QoS.AT_MOST_ONCE && queuePolicy.persistsQos0() ? QoS.AT_LEAST_ONCE : granted;
         boolean isStored = session.inbox().stores(qos);
         boolean atOnce = held == null
                 && connection != null

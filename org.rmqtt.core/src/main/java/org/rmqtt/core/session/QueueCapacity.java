@@ -3,7 +3,6 @@ package org.rmqtt.core.session;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.feed.WhenFull;
 import org.rmqtt.api.mqtt.Message;
-import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.replication.ReplicaSet;
 
 /**
@@ -58,7 +57,7 @@ final class QueueCapacity {
     /** Whether the limits in bytes leave room for a message. */
     boolean admits(Queued entry) {
         return policy().admits(entry)
-                && (quota == null || (entry.qos() != QoS.AT_MOST_ONCE && rejectsWhenFull()) || quota.admits(entry));
+                && (quota == null || (!entry.isBestEffort() && rejectsWhenFull()) || quota.admits(entry));
     }
 
     /** A message has been added to the queue. */

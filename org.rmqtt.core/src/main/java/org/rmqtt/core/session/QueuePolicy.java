@@ -30,6 +30,11 @@ sealed interface QueuePolicy permits ClientQueuePolicy, FeedQueue {
     /** Whether the messages of a shared group go to other members when the queue is full. */
     boolean redirectsWhenFull();
 
+    /** Whether a QoS 0 message is queued like one of QoS 1 now. */
+    default boolean persistsQos0() {
+        return false;
+    }
+
     /** Whether the policy's own limits leave room for a message. */
     default boolean admits(Queued entry) {
         return true;

@@ -22,6 +22,11 @@ record Queued(Message message, QoS qos, boolean retain, int[] subscriptionIds, S
         return new Queued(entry.message(), entry.qos(), entry.retain(), entry.subscriptionIds(), entry.share(), entry);
     }
 
+    /** Whether it was published or subscribed to with QoS 0. It then must not exceed a limit, even if it is persisted. */
+    boolean isBestEffort() {
+        return qos == QoS.AT_MOST_ONCE || message.qos() == QoS.AT_MOST_ONCE;
+    }
+
     /** The message has been delivered or dropped. */
     void settle() {
         if (stored != null) {

@@ -2,14 +2,16 @@ package org.rmqtt.core.session;
 
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.memory.LoopMemory;
 
 /**
- * A part of a {@link ClientQueue} that is in memory, which counts it. It is a ring buffer in which a QoS 0 message that is removed
+ * A part of a {@link ClientQueue} that is in memory, which counts it. It is a ring buffer in which a message that is removed
  * from the middle leaves a gap; the first and the last slot are never gaps. Confined to the session's loop.
  */
 final class WaitingLine implements Iterable<Queued> {
@@ -91,6 +93,17 @@ final class WaitingLine implements Iterable<Queued> {
         return remove(scanned);
     }
 
+    /** Moves the messages that pass a test to a list, until that has a size. */
+    void takeIf(Predicate<Queued> test, List<Queued> taken, int max) {
+        // from the end, because the offsets change when the head is removed
+        for (int i = span - 1; i >= 0 && taken.size() < max; i--) {
+            Queued entry = entries[slot(i)];
+            if (entry != null && test.test(entry)) {
+                taken.add(remove(i));
+            }
+        }
+    }
+
     private Queued remove(int offset) {
         int slot = slot(offset);
         Queued entry = entries[slot];
@@ -164,9 +177,6 @@ final class WaitingLine implements Iterable<Queued> {
      * part comes down to it without losing everything at once.
      */
     boolean makeRoomFor(Queued entry) {
-        if (entry.qos() == QoS.AT_MOST_ONCE) {
-            return false;
-        }
         long weight = LoopMemory.weigh(entry.message());
         long freed = 0;
         while (freed < 2 * weight && !isEmpty() && !outbound.memory().admits(entry.message())) {
