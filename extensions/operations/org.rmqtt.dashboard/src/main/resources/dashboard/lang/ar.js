@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "الطابور {0} ممتلئ ويرفض الناشرين",
   "queue {0} has dropped messages in the last minute": "أسقط الطابور {0} رسائل في الدقيقة الأخيرة",
   "queue {0} has dead letters; retry or purge them": "لدى الطابور {0} رسائل متعذر تسليمها؛ أعد محاولتها أو احذفها",
+  "queue {0} has consumers but makes no progress": "لدى الطابور {0} مستهلكون لكنه لا يحرز تقدمًا",
   "queue {0} has messages but no consumer": "لدى الطابور {0} رسائل ولا يوجد مستهلك",
   "queue {0} is not configured but still collects messages; configure or delete it": "الطابور {0} غير مُعدّ لكنه ما زال يجمع الرسائل؛ أعدّه أو احذفه",
   "unknown queue {0}": "طابور غير معروف {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "কিউ {0} পূর্ণ এবং পাবলিশারদের প্রত্যাখ্যান করছে",
   "queue {0} has dropped messages in the last minute": "কিউ {0} গত এক মিনিটে মেসেজ ড্রপ করেছে",
   "queue {0} has dead letters; retry or purge them": "কিউ {0}-এ ডেড লেটার আছে; আবার চেষ্টা করুন বা মুছে ফেলুন",
+  "queue {0} has consumers but makes no progress": "কিউ {0}-এ কনজিউমার আছে কিন্তু কোনো অগ্রগতি নেই",
   "queue {0} has messages but no consumer": "কিউ {0}-এ মেসেজ আছে কিন্তু কোনো কনজিউমার নেই",
   "queue {0} is not configured but still collects messages; configure or delete it": "কিউ {0} কনফিগার করা নেই কিন্তু এখনও মেসেজ জমা করছে; এটি কনফিগার করুন বা মুছে ফেলুন",
   "unknown queue {0}": "অজানা কিউ {0}",

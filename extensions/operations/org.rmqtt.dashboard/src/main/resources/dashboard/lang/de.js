@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "Queue {0} ist voll und weist Publisher ab",
   "queue {0} has dropped messages in the last minute": "Queue {0} hat in der letzten Minute Nachrichten verworfen",
   "queue {0} has dead letters; retry or purge them": "Queue {0} hat Dead Letters; senden Sie sie erneut oder löschen Sie sie",
+  "queue {0} has consumers but makes no progress": "Queue {0} hat Consumer, macht aber keinen Fortschritt",
   "queue {0} has messages but no consumer": "Queue {0} hat Nachrichten, aber keinen Consumer",
   "queue {0} is not configured but still collects messages; configure or delete it": "Queue {0} ist nicht konfiguriert, sammelt aber weiter Nachrichten; konfigurieren oder löschen Sie sie",
   "unknown queue {0}": "unbekannte Queue {0}",

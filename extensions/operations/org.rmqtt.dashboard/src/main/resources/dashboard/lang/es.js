@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "la cola {0} está llena y rechaza a los publicadores",
   "queue {0} has dropped messages in the last minute": "la cola {0} ha descartado mensajes en el último minuto",
   "queue {0} has dead letters; retry or purge them": "la cola {0} tiene mensajes no entregables; reinténtelos o elimínelos",
+  "queue {0} has consumers but makes no progress": "la cola {0} tiene consumidores pero no avanza",
   "queue {0} has messages but no consumer": "la cola {0} tiene mensajes pero ningún consumidor",
   "queue {0} is not configured but still collects messages; configure or delete it": "la cola {0} no está configurada pero sigue acumulando mensajes; configúrela o elimínela",
   "unknown queue {0}": "cola desconocida {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "la file d'attente {0} est pleine et refuse les publications",
   "queue {0} has dropped messages in the last minute": "la file d'attente {0} a abandonné des messages au cours de la dernière minute",
   "queue {0} has dead letters; retry or purge them": "la file d'attente {0} a des lettres mortes ; réessayez-les ou supprimez-les",
+  "queue {0} has consumers but makes no progress": "la file d'attente {0} a des consommateurs mais ne progresse pas",
   "queue {0} has messages but no consumer": "la file d'attente {0} a des messages mais aucun consommateur",
   "queue {0} is not configured but still collects messages; configure or delete it": "la file d'attente {0} n'est pas configurée mais accumule encore des messages ; configurez-la ou supprimez-la",
   "unknown queue {0}": "file d'attente inconnue {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "कतार {0} भरी हुई है और पब्लिशरों को अस्वीकार कर रही है",
   "queue {0} has dropped messages in the last minute": "कतार {0} ने पिछले एक मिनट में संदेश ड्रॉप किए हैं",
   "queue {0} has dead letters; retry or purge them": "कतार {0} में डेड लेटर हैं; उनका पुनः प्रयास करें या उन्हें हटाएँ",
+  "queue {0} has consumers but makes no progress": "कतार {0} में कंज़्यूमर हैं लेकिन कोई प्रगति नहीं हो रही",
   "queue {0} has messages but no consumer": "कतार {0} में संदेश हैं लेकिन कोई कंज़्यूमर नहीं है",
   "queue {0} is not configured but still collects messages; configure or delete it": "कतार {0} कॉन्फ़िगर नहीं है लेकिन अब भी संदेश जमा कर रही है; इसे कॉन्फ़िगर करें या हटाएँ",
   "unknown queue {0}": "अज्ञात कतार {0}",

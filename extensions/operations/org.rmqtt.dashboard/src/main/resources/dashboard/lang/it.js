@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "la coda {0} è piena e rifiuta i publisher",
   "queue {0} has dropped messages in the last minute": "la coda {0} ha scartato messaggi nell'ultimo minuto",
   "queue {0} has dead letters; retry or purge them": "la coda {0} ha messaggi non recapitabili; riprovarli o eliminarli",
+  "queue {0} has consumers but makes no progress": "la coda {0} ha consumer ma non avanza",
   "queue {0} has messages but no consumer": "la coda {0} ha messaggi ma nessun consumer",
   "queue {0} is not configured but still collects messages; configure or delete it": "la coda {0} non è configurata ma continua ad accumulare messaggi; configurarla o eliminarla",
   "unknown queue {0}": "coda sconosciuta {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "a fila {0} está cheia e rejeita os publicadores",
   "queue {0} has dropped messages in the last minute": "a fila {0} descartou mensagens no último minuto",
   "queue {0} has dead letters; retry or purge them": "a fila {0} tem mensagens não entregues; tente novamente ou exclua-as",
+  "queue {0} has consumers but makes no progress": "a fila {0} tem consumidores, mas não avança",
   "queue {0} has messages but no consumer": "a fila {0} tem mensagens, mas nenhum consumidor",
   "queue {0} is not configured but still collects messages; configure or delete it": "a fila {0} não está configurada, mas continua acumulando mensagens; configure-a ou exclua-a",
   "unknown queue {0}": "fila desconhecida {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "очередь {0} заполнена и отклоняет публикации",
   "queue {0} has dropped messages in the last minute": "очередь {0} отбрасывала сообщения за последнюю минуту",
   "queue {0} has dead letters; retry or purge them": "в очереди {0} есть недоставленные сообщения; повторите отправку или удалите их",
+  "queue {0} has consumers but makes no progress": "у очереди {0} есть потребители, но обработка не продвигается",
   "queue {0} has messages but no consumer": "в очереди {0} есть сообщения, но нет потребителей",
   "queue {0} is not configured but still collects messages; configure or delete it": "очередь {0} не настроена, но продолжает накапливать сообщения; настройте или удалите её",
   "unknown queue {0}": "неизвестная очередь {0}",

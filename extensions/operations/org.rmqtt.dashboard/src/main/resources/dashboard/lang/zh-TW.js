@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "佇列 {0} 已滿，正在拒絕發布者",
   "queue {0} has dropped messages in the last minute": "佇列 {0} 在過去一分鐘內丟棄了訊息",
   "queue {0} has dead letters; retry or purge them": "佇列 {0} 有死信；請重試或清除",
+  "queue {0} has consumers but makes no progress": "佇列 {0} 有消費者但沒有進展",
   "queue {0} has messages but no consumer": "佇列 {0} 有訊息但沒有消費者",
   "queue {0} is not configured but still collects messages; configure or delete it": "佇列 {0} 未設定但仍在收集訊息；請設定或刪除它",
   "unknown queue {0}": "未知的佇列 {0}",

@@ -476,6 +476,7 @@ export const server = {
   "queue {0} is full and rejects publishers": "队列 {0} 已满，正在拒绝发布者",
   "queue {0} has dropped messages in the last minute": "队列 {0} 在最近一分钟丢弃了消息",
   "queue {0} has dead letters; retry or purge them": "队列 {0} 有死信；请重试或清除",
+  "queue {0} has consumers but makes no progress": "队列 {0} 有消费者但没有进展",
   "queue {0} has messages but no consumer": "队列 {0} 有消息但没有消费者",
   "queue {0} is not configured but still collects messages; configure or delete it": "队列 {0} 未配置但仍在收集消息；请配置或删除它",
   "unknown queue {0}": "未知队列 {0}",

@@ -21,12 +21,14 @@ public interface QueueConsumer {
         REJECTED,
         /** The connection ended before the PUBACK. */
         DISCONNECTED,
-        /** The message is too large for the client, or the client may not receive it. */
+        /** The message is too large for the client. */
         UNDELIVERABLE,
         /** Its Message Expiry Interval has passed. */
         EXPIRED,
         /** It was not sent, since the client has gone or the delivery was withdrawn. */
-        UNSENT
+        UNSENT,
+        /** A rule or an interceptor hides the message from the client. */
+        FORBIDDEN
     }
 
     /** Where a delivery was when it timed out, which tells whether the message may be the cause. */
@@ -56,7 +58,10 @@ public interface QueueConsumer {
             return Duration.ZERO;
         }
 
-        /** Called at most once, before {@link #end}. The delivery goes on, unless {@link #begin} withdraws it. */
+        /**
+         * Called at most once, before {@link #end}. The delivery goes on, unless {@link #begin} withdraws it. A connection is closed
+         * when its whole window has been unanswered for twice the timeout.
+         */
         default void timedOut(Timeout timeout) {}
 
         /** Called once. */

@@ -39,7 +39,10 @@ public final class FailurePolicy {
 
         private Streak streak = NONE;
         private long sequence;
+
+        /** The first failed attempt that no success has followed yet. */
         private long failedSequence;
+
         private int failures;
         private int counted;
         private int backoffExponent;
@@ -68,10 +71,16 @@ public final class FailurePolicy {
     public static final class Receiver {
         private boolean isWorking;
         private int failures;
+        private int probes;
         private long readyAt;
 
         /** A receiver that has not been sent anything. */
         public Receiver() {}
+
+        /** Its consecutive failures that count against no message. */
+        public int failures() {
+            return failures;
+        }
 
         /** Whether it has used up its {@linkplain #RETRY_BUDGET retry budget}. */
         public boolean isDown() {
@@ -118,6 +127,7 @@ public final class FailurePolicy {
     /** A message is being sent. An attempt that the receiver never gets to needs no further call. */
     public void started(Attempts message, Receiver receiver, long now) {
         message.sequence = ++sequence;
+        receiver.probes = receiver.isDown() ? receiver.probes + 1 : 0;
         pause(receiver, now);
     }
 
@@ -157,8 +167,9 @@ public final class FailurePolicy {
         }
         message.backoffExponent = hasEvidence || message.failures == 0 ? 0 : message.backoffExponent + 1;
         message.retryAt = now + backoff(message.backoffExponent);
-        message.failures++;
-        message.failedSequence = message.sequence;
+        if (message.failures++ == 0 || succeededSequence > message.failedSequence) {
+            message.failedSequence = message.sequence;
+        }
         message.streak = streak;
         return counts && message.counted >= maxFailures ? Verdict.DEAD_LETTER : Verdict.RETRY;
     }
@@ -177,7 +188,7 @@ public final class FailurePolicy {
 
     private void pause(Receiver receiver, long now) {
         if (receiver.isDown()) {
-            receiver.readyAt = now + backoff(receiver.failures - RETRY_BUDGET);
+            receiver.readyAt = now + backoff(receiver.probes);
         }
     }
 

@@ -40,7 +40,7 @@ final class ClientQueue implements Iterable<Queued> {
     /** Null as long as all messages are in memory. */
     private Far far;
 
-    /** Null until the queue is short of room. */
+    /** Null unless it is a work queue, or has rejected publishers. */
     private ExpirySweep sweep;
 
     /** What comes behind the first messages. */

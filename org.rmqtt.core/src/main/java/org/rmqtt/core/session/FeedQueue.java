@@ -23,9 +23,6 @@ public final class FeedQueue implements QueuePolicy {
     /** QoS 0 messages are dropped while so many messages are in memory. */
     private static final int MOST_IN_MEMORY = 65_536;
 
-    /** From this usage on, a work queue also looks for expired messages behind its head. */
-    private static final double SWEEP_USAGE = 0.5;
-
     private final Outbound outbound;
     private final long node;
     private final boolean isLink;
@@ -263,7 +260,7 @@ public final class FeedQueue implements QueuePolicy {
 
     /** What waits, and how many messages are under way. */
     public Feed.Queue view() {
-        if (leases != null && usage() >= SWEEP_USAGE) {
+        if (leases != null) {
             outbound.queue().sweepExpired();
         }
         outbound.drain();

@@ -13,6 +13,7 @@ import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.lease.QueueConsumer.Timeout;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.api.mqtt.QoS;
+import org.rmqtt.api.mqtt.ReasonCode;
 import org.rmqtt.api.mqtt.SubscriptionOptions;
 import org.rmqtt.api.mqtt.TopicFilter;
 import org.rmqtt.core.delivery.MessageTime;
@@ -133,7 +134,7 @@ final class QueueDeliveries {
         int packetId = qos == QoS.AT_MOST_ONCE ? 0 : outbound.inflightMessages().nextPacketId();
         Message shown = outbound.isWithheld(message) ? null : outbound.shown(message);
         if (shown == null || !outbound.connection().publish(shown, null, qos, retain, false, packetId, ids)) {
-            entry.end(Outcome.UNDELIVERABLE);
+            entry.end(shown == null ? Outcome.FORBIDDEN : Outcome.UNDELIVERABLE);
             return;
         }
         session.context().clientEvents().delivered(session, message, qos, retain, packetId);
@@ -197,11 +198,24 @@ final class QueueDeliveries {
         AckTimers timers = outbound.inflightMessages().timers();
         boolean isReadPaused = outbound.session().connection().isReadPaused();
         boolean isAnyTimed = false;
+        int abandoned = 0;
         for (Inflight sent : outbound.inflightMessages().updateTimers()) {
             if (sent.ofQueue != null) {
-                sent.ofQueue.timeOutAfter(timers.advance(sent, periodMillis, isReadPaused), timers.classify(sent));
-                isAnyTimed |= sent.ofQueue.isTimed();
+                long idleMillis = timers.advance(sent, periodMillis, isReadPaused);
+                sent.ofQueue.timeOutAfter(idleMillis, timers.classify(sent));
+                boolean isAbandoned = sent.ofQueue.hasTimedOut && idleMillis >= 2 * sent.ofQueue.timeoutMillis;
+                abandoned += isAbandoned ? 1 : 0;
+                isAnyTimed |= sent.ofQueue.timeoutMillis > 0 && !isAbandoned;
             }
+        }
+        if (abandoned >= outbound.inflightMessages().capacity()) {
+            // only a PUBACK or a new connection frees the window [MQTT5-3.3.4-9]
+            outbound.session()
+                    .connection()
+                    .expel(
+                            ReasonCode.UNSPECIFIED_ERROR,
+                            "its in-flight window is full of work queue messages that it has not acknowledged within ack_timeout");
+            return;
         }
         // the session's own messages may overtake these for ever, so they do not count as progress
         for (Entry entry : unsent) {

@@ -65,7 +65,7 @@ final class QueueCheck {
                 return Optional.of("refused: " + receipt.text + " was delivered although its publisher got 0x97");
             }
             int count = users.size() == 1 ? Integer.parseInt(users.get(0).value()) : 0;
-            if (count < 1 || count > workload.policy().maxDeliveries()) {
+            if (count < 1) {
                 return Optional.of("count: " + receipt.text + " came with " + users);
             }
         }

@@ -138,6 +138,8 @@ final class QueueWorkload {
                         100 * (changes % 3) + "ms",
                         "max_deliveries",
                         policy.maxDeliveries,
+                        "blocked_timeout",
+                        "3s",
                         "max_messages",
                         policy.maxMessages)
                 .forEach((key, value) -> properties.put("queues.0." + key, value));
@@ -236,6 +238,13 @@ final class QueueWorkload {
                     false,
                     dice.oneIn(10) ? dice.between(1000, 10_000) : 0));
         }
+    }
+
+    /** A good message under a new topic. Without one that succeeds, the last bad messages look like an outage. */
+    void publishWitness() {
+        SimClient publisher = dice.pick(publishers);
+        published++;
+        publisher.publish("q/" + publisher.id() + "/w" + published, "m" + published, QoS.AT_LEAST_ONCE);
     }
 
     private void disturb() {

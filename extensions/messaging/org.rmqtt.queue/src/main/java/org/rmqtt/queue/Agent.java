@@ -173,7 +173,7 @@ final class Agent implements Handover.Listener {
             Message message = messages.next();
             Member member = membersById.get(entry.first());
             if (member == null) {
-                link.add(Frame.Op.END, entry.id(), Frame.OUTCOMES.indexOf(Outcome.UNSENT), 0);
+                link.end(entry.id(), Outcome.UNSENT);
             } else {
                 Handover handover = new Handover(link, entry, message, member, definition.ackTimeout(), this);
                 active.add(handover);
@@ -184,9 +184,9 @@ final class Agent implements Handover.Listener {
     }
 
     @Override
-    public void timedOut(Handover handover) {
+    public void timedOut(Handover handover, QueueConsumer.Timeout where) {
         boolean wasSent = !handover.withdraw();
-        reports.add(() -> reportTimeout(handover, wasSent));
+        reports.add(() -> reportTimeout(handover, wasSent, where == QueueConsumer.Timeout.WAITING));
         flushSoon.run();
     }
 
@@ -196,7 +196,7 @@ final class Agent implements Handover.Listener {
         flushSoon.run();
     }
 
-    private void reportTimeout(Handover handover, boolean wasSent) {
+    private void reportTimeout(Handover handover, boolean wasSent, boolean wasWaiting) {
         if (!active.remove(handover)) {
             return;
         }
@@ -206,7 +206,7 @@ final class Agent implements Handover.Listener {
             handover.member.consumer.disconnect(
                     "it has not acknowledged a message of the queue " + definition.name() + " within ack_timeout");
         } else {
-            handover.link.add(Frame.Op.TIMEOUT, handover.id, wasSent ? 1 : 0, 0);
+            handover.link.add(Frame.Op.TIMEOUT, handover.id, wasSent ? 1 : 0, wasWaiting ? 1 : 0);
         }
     }
 
@@ -216,7 +216,7 @@ final class Agent implements Handover.Listener {
             // first, or the message would be sent to it again
             remove(handover.member.consumer);
         }
-        handover.link.add(Frame.Op.END, handover.id, Frame.OUTCOMES.indexOf(outcome), 0);
+        handover.link.end(handover.id, outcome);
     }
 
     /** Reports the deliveries that have timed out or ended. */

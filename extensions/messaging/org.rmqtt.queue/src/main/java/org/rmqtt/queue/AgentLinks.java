@@ -97,7 +97,7 @@ final class AgentLinks {
     }
 
     private void takeBack(Peer peer) {
-        peer.assignments.values().forEach(assignment -> dispatcher.ended(assignment, Outcome.DISCONNECTED));
+        peer.assignments.values().forEach(dispatcher::lost);
     }
 
     void onFrame(long node, Frame frame) {
@@ -117,21 +117,26 @@ final class AgentLinks {
         switch (entry.op()) {
             case JOIN -> {
                 Worker worker = new Worker(
-                        peer.link,
-                        (int) entry.id(),
-                        Math.min(entry.first(), definition.maxInflight()),
-                        entry.second() == 1);
+                        peer.link, (int) entry.id(), entry.first(), definition.maxInflight(), entry.second() == 1);
                 peer.workers.put(entry.id(), worker);
                 dispatcher.join(worker);
             }
             case LEAVE -> dispatcher.leave(requireNonNull(peer.workers.remove(entry.id())));
-            case TIMEOUT -> dispatcher.timedOut(requireNonNull(peer.assignments.get(entry.id())), entry.first() == 1);
+            case TIMEOUT -> dispatcher.timedOut(requireNonNull(peer.assignments.get(entry.id())), progressOf(entry));
             case END ->
                 dispatcher.ended(
-                        requireNonNull(peer.assignments.remove(entry.id())), Frame.OUTCOMES.get(entry.first()));
+                        requireNonNull(peer.assignments.remove(entry.id())),
+                        entry.second() == 1 ? Outcome.FORBIDDEN : Frame.OUTCOMES.get(entry.first()));
             case CLEAR -> peer.isClear = true;
             case DELIVER -> throw new IllegalArgumentException("an agent does not deliver");
         }
+    }
+
+    private static Dispatcher.Progress progressOf(Frame.Entry timeout) {
+        if (timeout.first() == 0) {
+            return Dispatcher.Progress.UNSENT;
+        }
+        return timeout.second() == 1 ? Dispatcher.Progress.SENT : Dispatcher.Progress.TRIED;
     }
 
     /** Sends what consumers have room for. */

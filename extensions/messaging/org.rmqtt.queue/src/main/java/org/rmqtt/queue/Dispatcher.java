@@ -1,54 +1,87 @@
 package org.rmqtt.queue;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import org.jetbrains.annotations.Nullable;
+import java.util.random.RandomGenerator;
 import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.lease.WorkQueue;
+import org.rmqtt.api.retry.FailurePolicy;
 
-/** Decides which consumer gets which message of a queue, and what follows from a failed delivery. Confined to the queue's loop. */
+/**
+ * Assigns the messages of a queue to consumers in turn, and reports to the {@link FailurePolicy} those failures that a message may have caused.
+ * Confined to the queue's loop.
+ */
 final class Dispatcher {
     /** The lease window changes in steps of this size. */
     private static final int WINDOW_STEP = 16;
+
+    private static final int MAX_LOOKAHEAD = 4096;
+    private static final long MAX_BACKOFF_TICKS = 30 * Ticks.PER_SECOND;
+
+    /** A consumer that could not receive a message is tried again after this time, since rules change. */
+    private static final long EXCLUSION_TICKS = 30 * Ticks.PER_SECOND;
 
     private final QueueDefinition definition;
     private final Ticks ticks;
     private final QueueCounters counters;
     private final BiConsumer<Job, String> deadLetters;
     private final Jobs jobs;
+    private final FailurePolicy policy;
+    private final JobSelector selector;
+    private final ConsumerEvidence evidence;
+    private final BlockedKeys blockedKeys;
+    private final Set<Worker> workers = new LinkedHashSet<>();
 
     /** The consumers with room, in turn. Some may have lost it since. */
-    private final Deque<Worker> available = new ArrayDeque<>();
+    private final Set<Worker> available = new LinkedHashSet<>();
 
-    private int workers;
-    private int unresponsive;
     private long windows;
     private int inFlight;
+
+    /** Further leases while only probes are sent, so that these reach past a series of bad messages. */
+    private int lookahead;
+
+    /** How far a delivery had got when it timed out. */
+    enum Progress {
+        UNSENT,
+        /** It waited behind another message, or in the network. */
+        SENT,
+        TRIED
+    }
 
     /** One delivery, until its consumer's node reports its end. */
     static final class Assignment {
         final Job job;
         final Worker worker;
-        private final boolean isSuspect;
         private boolean hasTimedOut;
 
         private Assignment(Job job, Worker worker) {
             this.job = job;
             this.worker = worker;
-            this.isSuspect = job.isSuspect();
         }
     }
 
     /** The store of dead letters gets a job and the reason, and calls {@link #complete} when it has it. */
-    Dispatcher(QueueDefinition definition, Ticks ticks, QueueCounters counters, BiConsumer<Job, String> deadLetters) {
+    Dispatcher(
+            QueueDefinition definition,
+            Ticks ticks,
+            RandomGenerator random,
+            QueueCounters counters,
+            BiConsumer<Job, String> deadLetters) {
         this.definition = definition;
         this.ticks = ticks;
         this.counters = counters;
         this.deadLetters = deadLetters;
-        this.jobs = new Jobs(definition);
+        this.jobs = new Jobs(definition, ticks);
+        long retryDelay = Ticks.of(definition.retryDelay());
+        this.policy = new FailurePolicy(retryDelay, Math.max(retryDelay, MAX_BACKOFF_TICKS), random);
+        this.selector = new JobSelector(jobs, workers, policy, ticks, Ticks.of(definition.ackTimeout()));
+        this.evidence = new ConsumerEvidence(definition.maxDeliveries(), ticks);
+        this.blockedKeys = new BlockedKeys(definition, jobs, ticks);
     }
 
     void add(WorkQueue.Lease lease) {
@@ -56,40 +89,40 @@ final class Dispatcher {
     }
 
     void join(Worker worker) {
-        workers++;
+        workers.add(worker);
         windows += worker.window;
         offer(worker);
     }
 
     void leave(Worker worker) {
-        setUnresponsive(worker, false);
         worker.hasLeft = true;
-        workers--;
+        workers.remove(worker);
         windows -= worker.window;
         available.remove(worker);
+        policy.unavailable(worker.health);
     }
 
     private void offer(Worker worker) {
-        if (!worker.isListed && worker.hasRoom()) {
-            worker.isListed = true;
+        if (worker.hasRoom(ticks.now())) {
             available.add(worker);
         }
     }
 
-    private void setUnresponsive(Worker worker, boolean isUnresponsive) {
-        if (!worker.hasLeft && worker.isUnresponsive != isUnresponsive) {
-            worker.isUnresponsive = isUnresponsive;
-            unresponsive += isUnresponsive ? 1 : -1;
+    /** Ends pauses, and removes the jobs that are withdrawn or have expired by a time. */
+    void tick(long nowMillis) {
+        workers.forEach(this::offer);
+        if (ticks.now() % Ticks.PER_SECOND == 0) {
+            jobs.waiting(job -> job.lease.isWithdrawn() || job.message.isExpired(nowMillis))
+                    .forEach(this::drop);
         }
-    }
-
-    void tick() {
-        jobs.tick(ticks.now());
+        if (ticks.now() % EXCLUSION_TICKS == 0) {
+            workers.forEach(worker -> worker.cursor = Jobs.Position.START);
+        }
     }
 
     /** The consumers on all nodes. */
     int workers() {
-        return workers;
+        return workers.size();
     }
 
     int inFlight() {
@@ -98,157 +131,209 @@ final class Dispatcher {
 
     /** How many leases are needed: the open ones, and enough to fill every consumer's window once more. */
     int wantedLeases() {
-        long wanted = workers == 0 ? 0 : jobs.unavailable() + windows;
+        long wanted = workers.isEmpty() ? 0 : jobs.unavailable() + windows + lookahead;
         return (int) Math.min(WorkQueue.MAX_LEASES, (wanted + WINDOW_STEP - 1) / WINDOW_STEP * WINDOW_STEP);
     }
 
-    /** Assigns as many jobs as there is room for, those that have returned first. */
+    /** Assigns as many jobs as there is room for. */
     void dispatch(Consumer<Assignment> sender) {
-        dispatch(jobs.suspects, sender);
-        dispatch(jobs.returned, sender);
-        dispatch(jobs.fresh, sender);
-    }
-
-    private void dispatch(Deque<Job> line, Consumer<Assignment> sender) {
-        while (jobs.hasNext(line)) {
-            Worker worker = takeWorker(line.element());
-            if (worker == null) {
-                return;
+        List<Worker> skipped = new ArrayList<>();
+        while (!available.isEmpty() && jobs.hasDue()) {
+            Worker worker = available.iterator().next();
+            available.remove(worker);
+            Job job = worker.hasRoom(ticks.now()) ? selector.next(worker) : null;
+            if (job == null) {
+                skipped.add(worker);
+                continue;
             }
-            Job job = line.remove();
-            job.state = Job.State.IN_FLIGHT;
-            job.worker = worker;
-            job.deliveries++;
-            worker.occupied++;
-            worker.active++;
-            worker.activeBytes += job.bytes();
-            worker.hasSuspect |= job.isSuspect();
-            inFlight++;
-            counters.add(QueueCounters.Name.DELIVERED, 1);
-            counters.add(QueueCounters.Name.REDELIVERED, job.deliveries > 1 ? 1 : 0);
+            if (job.lease.isWithdrawn()) {
+                jobs.finish(job);
+            } else {
+                sender.accept(assign(job, worker));
+            }
             offer(worker);
-            sender.accept(new Assignment(job, worker));
         }
+        skipped.forEach(this::offer);
     }
 
-    /** The next consumer in turn that suits a job; if possible, not the one that had it last. */
-    private @Nullable Worker takeWorker(Job job) {
-        Worker last = null;
-        for (Iterator<Worker> each = available.iterator(); each.hasNext(); ) {
-            Worker worker = each.next();
-            boolean suits = !(job.isSuspect() && worker.hasSuspect)
-                    && !(job.deliveries > 0 && worker.isUnresponsive && unresponsive < workers);
-            if (!worker.hasRoom()) {
-                each.remove();
-                worker.isListed = false;
-            } else if (suits && worker == job.worker) {
-                last = worker;
-            } else if (suits) {
-                each.remove();
-                worker.isListed = false;
-                return worker;
-            }
+    private Assignment assign(Job job, Worker worker) {
+        jobs.take(job);
+        job.state = Job.State.IN_FLIGHT;
+        job.deliveries++;
+        worker.hadFresh = job.deliveries == 1 && worker.isProbed();
+        worker.occupied++;
+        worker.active++;
+        worker.activeBytes += job.bytes();
+        worker.hasSuspect = job.isSuspect();
+        inFlight++;
+        if (worker.health.isDown()) {
+            lookahead = Math.min(MAX_LOOKAHEAD, Math.max(WINDOW_STEP, 4 * lookahead));
         }
-        if (last != null) {
-            available.remove(last);
-            last.isListed = false;
-        }
-        return last;
-    }
-
-    /** The consumer has not acknowledged in time, or has been too busy to be sent the message. */
-    void timedOut(Assignment assignment, boolean wasSent) {
-        release(assignment);
-        assignment.hasTimedOut = true;
-        setUnresponsive(assignment.worker, true);
-        offer(assignment.worker);
-        if (wasSent) {
-            fail(assignment.job, "not acknowledged within ack_timeout", ticks.now());
-        } else {
-            putBack(assignment.job);
-        }
+        policy.started(job.attempts, worker.health, ticks.now());
+        counters.add(QueueCounters.Name.DELIVERED, 1);
+        counters.add(QueueCounters.Name.REDELIVERED, job.deliveries > 1 ? 1 : 0);
+        return new Assignment(job, worker);
     }
 
     private void release(Assignment assignment) {
         Worker worker = assignment.worker;
         worker.active--;
         worker.activeBytes -= assignment.job.bytes();
-        worker.hasSuspect &= !assignment.isSuspect;
+        worker.hasSuspect = false;
         inFlight--;
+    }
+
+    /** The consumer has not acknowledged in time, or has been too busy to be sent the message. */
+    void timedOut(Assignment assignment, Progress progress) {
+        Job job = assignment.job;
+        Worker worker = assignment.worker;
+        release(assignment);
+        assignment.hasTimedOut = true;
+        // an earlier delivery of the same message is no excuse
+        boolean wasTried =
+                progress == Progress.TRIED || (progress == Progress.SENT && worker.lastIgnored == job.attempts);
+        worker.lastIgnored = wasTried ? job.attempts : null;
+        if (!wasTried) {
+            job.deliveries -= progress == Progress.UNSENT ? 1 : 0;
+            putBack(job);
+        } else if (survivesFailure(job, worker, "not acknowledged within ack_timeout")) {
+            // the timeout is part of the backoff
+            jobs.retry(job, Math.max(ticks.now(), job.attempts.retryAt() - Ticks.of(definition.ackTimeout())));
+        }
+        worker.isUnresponsive = true;
+        policy.unavailable(worker.health);
+        offer(worker);
+    }
+
+    /** The link to the consumer's node is lost, which says nothing about the message. */
+    void lost(Assignment assignment) {
+        if (!assignment.hasTimedOut) {
+            release(assignment);
+            putBack(assignment.job);
+        }
     }
 
     void ended(Assignment assignment, Outcome outcome) {
         Job job = assignment.job;
         Worker worker = assignment.worker;
         worker.occupied--;
-        if (outcome == Outcome.ACKNOWLEDGED || outcome == Outcome.REJECTED) {
-            setUnresponsive(worker, false);
+        if (outcome == Outcome.ACKNOWLEDGED) {
+            succeeded(job, worker);
+        } else if (outcome == Outcome.REJECTED) {
+            worker.answered();
         }
         if (!assignment.hasTimedOut) {
             release(assignment);
-            settle(job, outcome, worker.isShared);
-        } else if (outcome == Outcome.ACKNOWLEDGED) {
-            job.isProcessed = true;
-            if (job.state == Job.State.WAITING) {
-                acknowledge(job);
-            }
+            settle(job, worker, job.isProcessed ? Outcome.ACKNOWLEDGED : outcome);
+        } else if (job.isProcessed && job.state == Job.State.WAITING) {
+            acknowledge(job);
         }
         offer(worker);
     }
 
-    private void settle(Job job, Outcome outcome, boolean isShared) {
+    private void succeeded(Job job, Worker worker) {
+        job.isProcessed = true;
+        worker.answered();
+        evidence.succeeded(job, worker);
+        lookahead = 0;
+        blockedKeys.reset();
+
+        policy.succeeded(job.attempts, worker.health);
+        if (worker.hasLeft) {
+            policy.unavailable(worker.health);
+        }
+    }
+
+    private void settle(Job job, Worker worker, Outcome outcome) {
         switch (outcome) {
             case ACKNOWLEDGED -> acknowledge(job);
-            case EXPIRED -> {
-                counters.add(QueueCounters.Name.DROPPED, 1);
-                complete(job);
+            case EXPIRED -> drop(job);
+            case UNSENT -> {
+                job.deliveries--;
+                putBack(job);
             }
-            case UNSENT -> putBack(job);
-            case DISCONNECTED -> {
-                job.disconnects++;
-                fail(job, "the consumer disconnected", ticks.now());
+            case DISCONNECTED -> disconnected(job, worker);
+            case UNDELIVERABLE, FORBIDDEN -> undeliverable(job, worker, outcome == Outcome.UNDELIVERABLE);
+            case REJECTED -> rejected(job, worker);
+        }
+    }
+
+    private void rejected(Job job, Worker worker) {
+        if (worker.isShared) {
+            // no other member may get it [MQTT5-4.8.2-6], but a consumer that rejects everything is slowed down
+            policy.failed(job.attempts, worker.health, Integer.MAX_VALUE, ticks.now());
+            giveUp(job, "rejected by a $share consumer");
+        } else if (survivesFailure(job, worker, "rejected by the consumer")) {
+            jobs.retry(job, job.attempts.retryAt());
+        }
+    }
+
+    /**
+     * A consumer that has done some work may have exited as planned, and one that has done none may crash at every start. A suspect therefore
+     * alternates between both kinds.
+     */
+    private void disconnected(Job job, Worker worker) {
+        if (!job.isSuspect()) {
+            job.disconnects++;
+            job.hasEndedNewConnection |= !worker.hasAcknowledged() && !worker.hasReturnedJobs;
+            worker.hasReturnedJobs = true;
+            putBack(job);
+        } else if (survivesFailure(job, worker, "the consumer disconnected")) {
+            if (worker.hasAcknowledged()) {
+                jobs.forNewConsumer.add(job, ticks.now());
+            } else {
+                jobs.retry(job, job.attempts.retryAt());
             }
-            case UNDELIVERABLE ->
-                fail(job, "too large for the consumer, or not allowed to it", ticks.after(definition.retryDelay()));
-            case REJECTED -> {
-                if (isShared) {
-                    // no other member may get it [MQTT5-4.8.2-6]
-                    giveUp(job, "rejected by a $share consumer");
-                } else {
-                    fail(job, "rejected by the consumer", ticks.after(definition.retryDelay()));
-                }
-            }
+        }
+    }
+
+    private void undeliverable(Job job, Worker worker, boolean isTooLarge) {
+        worker.couldNotReceive(ticks.now());
+        job.exclude(worker, ticks.now() + EXCLUSION_TICKS);
+        if (!isTooLarge || !job.excludesAll(workers)) {
+            job.deliveries--;
+            jobs.restricted.add(job, ticks.now());
+        } else if (survivesFailure(job, worker, "too large for every consumer")) {
+            job.clearExclusions();
+            jobs.retry(job, job.attempts.retryAt());
         }
     }
 
     private void putBack(Job job) {
-        job.deliveries--;
         if (job.isProcessed) {
             acknowledge(job);
         } else {
-            jobs.retry(job, ticks.now(), ticks.now());
+            jobs.retry(job, ticks.now());
         }
     }
 
-    private void fail(Job job, String reason, long dueAt) {
-        if (job.isProcessed || job.deliveries >= definition.maxDeliveries()) {
+    /** A consumer has tried a job and failed; returns whether the caller is to queue it again. */
+    private boolean survivesFailure(Job job, Worker worker, String reason) {
+        job.failedAt = worker;
+        job.firstFailureTick = job.attempts.failures() == 0 ? ticks.now() : job.firstFailureTick;
+        if (job.isProcessed) {
+            acknowledge(job);
+        } else if (evidence.failed(
+                job, worker, policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now()))) {
             giveUp(job, reason);
-        } else {
-            jobs.retry(job, dueAt, ticks.now());
+        } else if (blockedKeys.givesUp(job)) {
+            giveUp(job, reason + ", and blocked the queue for blocked_timeout");
         }
+        return job.state == Job.State.IN_FLIGHT;
     }
 
     private void giveUp(Job job, String reason) {
-        if (job.isProcessed) {
-            acknowledge(job);
-        } else {
-            job.state = Job.State.FAILED;
-            deadLetters.accept(job, reason + " (delivery " + job.deliveries + ")");
-        }
+        job.state = Job.State.FAILED;
+        deadLetters.accept(job, reason + " (delivery " + job.deliveries + ")");
     }
 
     private void acknowledge(Job job) {
         counters.add(QueueCounters.Name.ACKNOWLEDGED, 1);
+        complete(job);
+    }
+
+    private void drop(Job job) {
+        counters.add(QueueCounters.Name.DROPPED, job.lease.isWithdrawn() ? 0 : 1);
         complete(job);
     }
 

@@ -43,9 +43,9 @@ record Frame(String queue, boolean isForAgent, long link, long sequence, List<En
         JOIN,
         /** A consumer. */
         LEAVE,
-        /** A delivery that has timed out, and 1 if it had been sent. It occupies its consumer's window until it ends. */
+        /** A delivery that has timed out, 1 if it had been sent, and 1 if it was not tried. It occupies its consumer's window until it ends. */
         TIMEOUT,
-        /** A delivery, and its outcome. */
+        /** A delivery, its outcome, and 1 if UNDELIVERABLE stands for FORBIDDEN, which earlier releases do not know. */
         END,
         /** No consumer of the node has a delivery from before this link any more. */
         CLEAR

@@ -23,7 +23,7 @@ final class Handover implements QueueConsumer.Delivery {
 
     /** Called on the consumer's loop. */
     interface Listener {
-        void timedOut(Handover handover);
+        void timedOut(Handover handover, QueueConsumer.Timeout where);
 
         void ended(Handover handover, QueueConsumer.Outcome outcome);
     }
@@ -78,7 +78,7 @@ final class Handover implements QueueConsumer.Delivery {
 
     @Override
     public void timedOut(QueueConsumer.Timeout where) {
-        listener.timedOut(this);
+        listener.timedOut(this, where);
     }
 
     @Override

@@ -7,7 +7,7 @@ import org.rmqtt.api.lease.Mailbox;
 /**
  * What all queues of the plug-in share.
  *
- * @param clock the time in milliseconds, for dead letters
+ * @param clock the time in milliseconds, for dead letters and expiry
  * @param linkIds numbers that no earlier run of the plug-in has used
  */
 record Host(BrokerRuntime runtime, Mailbox mailbox, LongSupplier clock, LongSupplier linkIds) {}

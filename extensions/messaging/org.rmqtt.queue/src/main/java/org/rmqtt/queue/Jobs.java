@@ -1,88 +1,162 @@
 package org.rmqtt.queue;
 
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jetbrains.annotations.Nullable;
 
-/** The leased messages that wait for a consumer, for their retry delay, or for an earlier message of their key. The lease window bounds them. */
+/** The leased messages that wait for a consumer, for their backoff, or for an earlier message of their key. The lease window bounds them. */
 final class Jobs {
-    /** Those that have not been delivered. */
-    final Deque<Job> fresh = new ArrayDeque<>();
+    /** A place in a line: by the tick from which the job may be delivered, and then by arrival. */
+    record Position(long dueAt, long sequence) implements Comparable<Position> {
+        static final Position START = new Position(0, 0);
 
-    final Deque<Job> returned = new ArrayDeque<>();
-    final Deque<Job> suspects = new ArrayDeque<>();
+        @Override
+        public int compareTo(Position other) {
+            return dueAt == other.dueAt ? Long.compare(sequence, other.sequence) : Long.compare(dueAt, other.dueAt);
+        }
+    }
 
+    /** Jobs that suit the same consumers, so that only the first one has to be inspected. */
+    final class Line {
+        private final NavigableMap<Position, Job> jobs = new TreeMap<>();
+
+        void add(Job job, long dueAt) {
+            job.state = Job.State.WAITING;
+            job.line = jobs;
+            job.position = new Position(dueAt, ++sequence);
+            jobs.put(job.position, job);
+        }
+
+        /** The first job, if it is due. */
+        @Nullable
+        Job first() {
+            return after(Position.START);
+        }
+
+        @Nullable
+        Job after(Position position) {
+            return ifDue(jobs.higherEntry(position));
+        }
+
+        @Nullable
+        Job last() {
+            return ifDue(jobs.lastEntry());
+        }
+
+        private @Nullable Job ifDue(Map.@Nullable Entry<Position, Job> entry) {
+            return entry == null || entry.getKey().dueAt > ticks.now() ? null : entry.getValue();
+        }
+    }
+
+    /** Never delivered. */
+    final Line fresh = new Line();
+
+    /** Delivered, but not known to have been tried. */
+    final Line returned = new Line();
+
+    final Line failed = new Line();
+    final Line suspects = new Line();
+
+    /** Suspects that are to be the first message of a connection. */
+    final Line forNewConsumer = new Line();
+
+    /** Some consumers cannot receive these, so each consumer has a cursor in this line. */
+    final Line restricted = new Line();
+
+    private final List<Line> lines = List.of(fresh, returned, failed, suspects, forNewConsumer, restricted);
     private final QueueDefinition definition;
-    private final Deque<Job> delayed = new ArrayDeque<>();
+    private final Ticks ticks;
 
     /** For each key that has an unfinished job, the later ones. */
-    private final Map<String, Deque<Job>> keys = new HashMap<>();
+    private final Map<String, Line> keys = new HashMap<>();
 
-    private int unfinished;
+    private final Set<Job> unfinished = new LinkedHashSet<>();
+    private long sequence;
 
-    Jobs(QueueDefinition definition) {
+    Jobs(QueueDefinition definition, Ticks ticks) {
         this.definition = definition;
+        this.ticks = ticks;
     }
 
     void add(Job job) {
-        unfinished++;
-        Deque<Job> behind = definition.isOrdered() ? keys.get(definition.keyOf(job.message)) : null;
-        if (behind != null) {
-            behind.add(job);
-            return;
+        unfinished.add(job);
+        Line behind = successors(job);
+        if (behind == null && definition.isOrdered()) {
+            keys.put(definition.keyOf(job.message), new Line());
         }
-        if (definition.isOrdered()) {
-            keys.put(definition.keyOf(job.message), new ArrayDeque<>(1));
-        }
-        fresh.add(job);
+        (behind == null ? fresh : behind).add(job, 0);
     }
 
-    /** A job is to be delivered again from a tick on. Those that are not due yet come in the order of their ticks. */
-    void retry(Job job, long dueAt, long now) {
-        job.state = Job.State.WAITING;
-        job.dueAt = dueAt;
-        (dueAt > now ? delayed : job.isSuspect() ? suspects : returned).add(job);
+    private @Nullable Line successors(Job job) {
+        return definition.isOrdered() ? keys.get(definition.keyOf(job.message)) : null;
     }
 
-    void tick(long now) {
-        while (!delayed.isEmpty() && delayed.element().dueAt <= now) {
-            Job due = delayed.remove();
-            if (due.state == Job.State.WAITING) {
-                retry(due, now, now);
+    /** Whether later messages of its key wait for a job. */
+    boolean blocksOthers(Job job) {
+        Line behind = successors(job);
+        return behind != null && !behind.jobs.isEmpty();
+    }
+
+    /** How many keys have unfinished jobs. */
+    int keys() {
+        return keys.size();
+    }
+
+    /** A job is to be delivered again from a tick on. */
+    void retry(Job job, long dueAt) {
+        (job.isSuspect() ? suspects : job.attempts.failures() > 0 ? failed : returned).add(job, dueAt);
+    }
+
+    boolean hasDue() {
+        for (Line line : lines) {
+            if (line.first() != null) {
+                return true;
             }
         }
-        List.of(fresh, returned, suspects).forEach(this::hasNext);
+        return false;
     }
 
-    /** Removes from the head of a line what is done or withdrawn, and returns whether a job is left. */
-    boolean hasNext(Deque<Job> line) {
-        while (!line.isEmpty()
-                && (line.element().state == Job.State.DONE
-                        || line.element().lease.isWithdrawn())) {
-            finish(line.remove());
+    /** Removes a job from its line. */
+    void take(Job job) {
+        if (job.line != null) {
+            job.line.remove(job.position);
+            job.line = null;
         }
-        return !line.isEmpty();
     }
 
-    /** The next job of the same key may follow. */
+    List<Job> waiting(Predicate<Job> test) {
+        return unfinished.stream()
+                .filter(job -> job.state == Job.State.WAITING && test.test(job))
+                .toList();
+    }
+
+    /** If it was the first job of its key, the next one may follow. */
     void finish(Job job) {
-        if (job.state == Job.State.DONE) {
+        if (!unfinished.remove(job)) {
             return;
         }
-        job.state = Job.State.DONE;
-        unfinished--;
-        Deque<Job> behind = definition.isOrdered() ? keys.get(definition.keyOf(job.message)) : null;
-        if (behind != null && behind.isEmpty()) {
-            keys.remove(definition.keyOf(job.message));
-        } else if (behind != null) {
-            fresh.add(behind.remove());
+        Line behind = successors(job);
+        if (behind != null && !behind.jobs.containsKey(job.position)) {
+            Job next = behind.first();
+            if (next == null) {
+                keys.remove(definition.keyOf(job.message));
+            } else {
+                take(next);
+                fresh.add(next, 0);
+            }
         }
+        take(job);
+        job.state = Job.State.DONE;
     }
 
-    /** How many leases are open for jobs that the next free consumer could not get. */
+    /** How many leases are open for jobs that the next free consumer might not get. */
     int unavailable() {
-        return unfinished - fresh.size();
+        return unfinished.size() - fresh.jobs.size();
     }
 }

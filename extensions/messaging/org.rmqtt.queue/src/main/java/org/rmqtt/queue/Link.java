@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.rmqtt.api.lease.QueueConsumer.Outcome;
 import org.rmqtt.api.mqtt.Message;
 
 /** One end of the ordered stream between a dispatcher and an agent. Nothing is retransmitted: a gap or a long silence ends the link. */
@@ -81,6 +82,15 @@ final class Link {
         messages.add(message);
         bytes += message.topic().length() + message.payload().length;
         add(Frame.Op.DELIVER, delivery, consumer, count);
+    }
+
+    void end(long delivery, Outcome outcome) {
+        boolean isForbidden = outcome == Outcome.FORBIDDEN;
+        add(
+                Frame.Op.END,
+                delivery,
+                Frame.OUTCOMES.indexOf(isForbidden ? Outcome.UNDELIVERABLE : outcome),
+                isForbidden ? 1 : 0);
     }
 
     void flush() {

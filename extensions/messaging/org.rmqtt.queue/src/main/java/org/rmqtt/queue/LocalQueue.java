@@ -4,6 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
@@ -36,7 +37,8 @@ final class LocalQueue {
     private volatile int consumers;
 
     private final class Dispatching {
-        final Dispatcher dispatcher = new Dispatcher(definition, context.ticks(), counters, this::giveUp);
+        final Dispatcher dispatcher = new Dispatcher(
+                definition, context.ticks(), new SplittableRandom(host.linkIds().getAsLong()), counters, this::giveUp);
         final AgentLinks links = new AgentLinks(definition, context, dispatcher, host.linkIds());
 
         private void giveUp(Job job, String reason) {
@@ -86,7 +88,7 @@ final class LocalQueue {
         if (store.isHere()) {
             Set<Long> nodes = new TreeSet<>(host.mailbox().peers());
             nodes.add(host.runtime().nodeId());
-            dispatching().dispatcher.tick();
+            dispatching().dispatcher.tick(host.clock().getAsLong());
             dispatching().links.tick(nodes);
         } else {
             stopDispatching();

@@ -62,13 +62,15 @@ import org.rmqtt.api.tenant.Tenant;
                     name = "retry_delay",
                     absent = "1s",
                     takes = @Takes(value = DURATION, from = "0s", to = "1d"),
-                    description = "How long a message waits after a negative PUBACK."),
+                    description =
+                            "The first backoff after a failed delivery. It doubles up to 30 s while no message succeeds."),
             @MoreKeys.Key(
                     name = "max_deliveries",
                     type = int.class,
                     absent = "5",
                     takes = @Takes(from = "1"),
-                    description = "After so many failed deliveries, a message becomes a dead letter."),
+                    description =
+                            "A message becomes a dead letter after so many failures, if other messages succeed meanwhile. With 1, every failure counts."),
             @MoreKeys.Key(
                     name = "max_inflight",
                     type = int.class,
@@ -82,6 +84,12 @@ import org.rmqtt.api.tenant.Tenant;
                     takes = @Takes(words = {"none", "topic", "clientid"}),
                     description =
                             "Messages with the same topic, or from the same publisher, are delivered one at a time and in order."),
+            @MoreKeys.Key(
+                    name = "blocked_timeout",
+                    absent = "10m",
+                    takes = @Takes(value = DURATION, from = "0s", to = "365d"),
+                    description =
+                            "If failing messages block all keys of an ordered queue for this long, one becomes a dead letter."),
             @MoreKeys.Key(
                     name = "max_size",
                     absent = "1GB",

@@ -30,6 +30,7 @@ record QueueDefinition(
         int maxDeliveries,
         int maxInflight,
         OrderBy orderBy,
+        Duration blockedTimeout,
         int maxMessages,
         long maxBytes,
         WhenFull whenFull) {
@@ -65,6 +66,7 @@ record QueueDefinition(
                 table.number("max_deliveries"),
                 table.number("max_inflight"),
                 OrderBy.valueOf(table.text("order_by").toUpperCase(Locale.ROOT)),
+                table.duration("blocked_timeout"),
                 table.number("max_messages"),
                 table.size("max_size"),
                 WhenFull.valueOf(table.text("when_full").toUpperCase(Locale.ROOT)));

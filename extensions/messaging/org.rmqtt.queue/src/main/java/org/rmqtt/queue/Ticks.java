@@ -5,6 +5,7 @@ import java.time.Duration;
 /** The clock of a queue. It counts timer events, so that a pause of this node makes no other node time out. */
 final class Ticks {
     static final long MILLIS = 100;
+    static final long PER_SECOND = 1000 / MILLIS;
 
     private long now;
 
@@ -18,6 +19,11 @@ final class Ticks {
 
     /** The first tick at which a duration has certainly passed. */
     long after(Duration duration) {
-        return duration.isZero() ? now : now + (duration.toMillis() + MILLIS - 1) / MILLIS + 1;
+        return now + of(duration);
+    }
+
+    /** After so many ticks, a duration has certainly passed. */
+    static long of(Duration duration) {
+        return duration.isZero() ? 0 : (duration.toMillis() + MILLIS - 1) / MILLIS + 1;
     }
 }

@@ -1,16 +1,29 @@
 package org.rmqtt.queue;
 
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.retry.FailurePolicy;
+
 /** A consumer on any node, as the dispatcher knows it. */
 final class Worker {
     /** A consumer that holds this much gets no more, so that a hung one cannot hold all the memory for leases. */
     private static final long MAX_BYTES = 4L << 20;
 
+    /** Each time that so many more messages in a row are undeliverable, the consumer's pause grows by a tick. */
+    private static final int UNDELIVERABLE_PER_TICK = 64;
+
     final Link link;
     final int id;
+
+    /** The limit of {@link #active}. */
     final int window;
+
+    /** The in-flight window of its connection, which limits {@link #occupied}. */
+    private final int receiveMaximum;
 
     /** Whether it has subscribed with {@code $share}, so that MQTT 5.0 section 4.8.2 applies. */
     final boolean isShared;
+
+    final FailurePolicy.Receiver health = new FailurePolicy.Receiver();
 
     /** Its deliveries that have not ended, including those that have timed out. */
     int occupied;
@@ -21,23 +34,70 @@ final class Worker {
     long activeBytes;
     boolean hasSuspect;
 
+    /** The number of its last positive PUBACK among those of the queue; 0 for none. */
+    long lastSuccess;
+
+    boolean hasFailed;
+    boolean hasReturnedJobs;
+
     /** From a timeout to its next PUBACK. */
     boolean isUnresponsive;
 
+    /** Identifies the message of its last timeout, if it has tried that one and answered nothing since. */
+    FailurePolicy.@Nullable Attempts lastIgnored;
+
     boolean hasLeft;
 
-    /** Whether it is in the dispatcher's list of those with room. */
-    boolean isListed;
+    /** Whether its last message was a probe with a first delivery. */
+    boolean hadFresh;
 
-    Worker(Link link, int id, int window, boolean isShared) {
+    /** It cannot receive the jobs of {@link Jobs#restricted} up to here. */
+    Jobs.Position cursor = Jobs.Position.START;
+
+    private long undeliverable;
+    private long pausedUntil;
+
+    Worker(Link link, int id, int receiveMaximum, int maxInflight, boolean isShared) {
         this.link = link;
         this.id = id;
-        this.window = window;
+        this.receiveMaximum = receiveMaximum;
+        this.window = Math.min(receiveMaximum, maxInflight);
         this.isShared = isShared;
     }
 
     /** An unresponsive one gets one message at a time. */
-    boolean hasRoom() {
-        return !hasLeft && occupied < window && activeBytes < MAX_BYTES && (!isUnresponsive || active == 0);
+    boolean hasRoom(long now) {
+        return !hasLeft
+                && occupied < receiveMaximum
+                && active < (isUnresponsive || hasSuspect ? 1 : window)
+                && activeBytes < MAX_BYTES
+                && now >= pausedUntil
+                && health.isReady(now);
+    }
+
+    boolean hasAcknowledged() {
+        return lastSuccess > 0;
+    }
+
+    /** Whether it has not been assigned any message. */
+    boolean isNew() {
+        return !hasAcknowledged() && !hasFailed && occupied == 0 && undeliverable == 0;
+    }
+
+    /** Whether it gets single messages that test it. */
+    boolean isProbed() {
+        return isUnresponsive || health.isDown();
+    }
+
+    /** No client slows down such deliveries, so a series of them is paced here. */
+    void couldNotReceive(long now) {
+        pausedUntil = now + Math.min(Ticks.PER_SECOND, ++undeliverable / UNDELIVERABLE_PER_TICK);
+    }
+
+    /** It has sent a PUBACK. */
+    void answered() {
+        isUnresponsive = false;
+        lastIgnored = null;
+        undeliverable = 0;
     }
 }

@@ -75,6 +75,11 @@ class PahoWorkersIT {
                 ports.remove(Integer.valueOf(cluster.port(dispatcher)));
                 runUntilProcessed(MESSAGES - MAX_BACKLOG, publisher);
                 runUntil("all are published", publisher, () -> published == MESSAGES);
+                // a message becomes a dead letter only while others succeed
+                runUntil("the poison is gone", publisher, () -> {
+                    publisher.publish("jobs/new", 1, "0");
+                    return deadLetters(api).containsAll(POISON);
+                });
                 runUntil(
                         "the queue is empty",
                         publisher,

@@ -44,17 +44,7 @@ final class Production {
                     "5s",
                     "max_deliveries",
                     50),
-            Map.of(
-                    "name",
-                    "strict",
-                    "tenant",
-                    "globex",
-                    "topic_filter",
-                    "strict/#",
-                    "retry_delay",
-                    "10ms",
-                    "max_deliveries",
-                    2));
+            Map.of("name", "strict", "tenant", "globex", "topic_filter", "strict/#", "max_deliveries", 1));
 
     /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
     final Map<String, String> general = new TreeMap<>(

@@ -111,7 +111,7 @@ final class QueueSteps {
                 assertThat(client.publish("strict/a", 1, payload)).isZero();
             }
             assertThat(client.subscribe("$queue/strict", 1)).isOne();
-            for (int i = 0; i < 2 * LETTERS; i++) {
+            for (int i = 0; i < LETTERS; i++) {
                 client.ack(4, client.receive().id(), 0x80);
             }
             awaitLetters(stage);
@@ -122,6 +122,9 @@ final class QueueSteps {
                 .contains("queue strict has dead letters"));
         JsonObject page =
                 stage.anyNode().call("GET", STRICT + "/dead-letters", null).object();
+        assertThat(page.getAsJsonArray("items").asList()).anySatisfy(letter -> assertThat(
+                        letter.getAsJsonObject().get("published_at").getAsLong())
+                .isLessThan(letter.getAsJsonObject().get("rejected_at").getAsLong()));
         NodeSteps.restart(
                 stage,
                 node(

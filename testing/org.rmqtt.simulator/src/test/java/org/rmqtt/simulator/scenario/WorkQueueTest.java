@@ -9,6 +9,8 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.api.bridge.BridgeControl.DeadLetter;
 import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.api.mqtt.ReasonCode;
@@ -75,7 +77,11 @@ class WorkQueueTest extends ClusterScenario {
     }
 
     private void start(int nodes, Map<String, Object> properties) {
-        queues = new SimQueues(create(1, SimCluster.Settings.of(nodes)), properties);
+        start(SimCluster.Settings.of(nodes), properties);
+    }
+
+    private void start(SimCluster.Settings settings, Map<String, Object> properties) {
+        queues = new SimQueues(create(1, settings), properties);
         cluster.start();
         settle();
         publisher = new SimClient(cluster, "publisher", false).withMqtt5(16);
@@ -134,19 +140,131 @@ class WorkQueueTest extends ClusterScenario {
     @Test
     void aMessageBecomesADeadLetterAfterItsLastDeliveryAndCanBeRetried() {
         start(1, properties("max_deliveries", 3, "ack_timeout", "2s"));
-        Worker worker = new Worker(1, QUEUE, 16, text -> false);
-        publish("q/a", 0, 1);
+        Worker worker = new Worker(1, QUEUE, 16, "m1"::equals);
+        publish("q/a", 0, 2);
 
         worker.answer(worker.await(1), ReasonCode.UNSPECIFIED_ERROR);
-        worker.answer(worker.await(3), ReasonCode.UNSPECIFIED_ERROR);
+        worker.answer(worker.await(4), ReasonCode.UNSPECIFIED_ERROR);
 
         assertThat(deadLetters()).singleElement().satisfies(letter -> {
             assertThat(letter.reason()).isEqualTo("rejected by the consumer (delivery 3)");
+            assertThat(letter.rejectedMillis() - letter.message().createdMillis())
+                    .isBetween(3000L, 10_000L);
             assertThat(await(plugin().retryDeadLetters("jobs", letter.id()))).isOne();
         });
-        assertThat(worker.await(4).topic()).isEqualTo("q/a");
-        assertThat(worker.history()).containsExactly("m0#1", "m0#2", "m0#3", "m0#1");
+        assertThat(worker.await(5).topic()).isEqualTo("q/a");
+        assertThat(worker.history()).containsExactly("m0#1", "m1#1", "m0#2", "m0#3", "m0#1");
         assertThat(deadLetters()).isEmpty();
+    }
+
+    @Test
+    void aMessageThatIsNeverAcknowledgedDoesNotCountTowardsMaxInflight() {
+        start(1, properties("max_inflight", 1, "ack_timeout", "1s"));
+        IntStream.range(0, 3).forEach(i -> new Worker(1, QUEUE, 16, text -> !text.equals("m0")));
+        publish("q/a", 0, 1);
+        until("every worker holds it", () -> queues.sum("timeouts") == 3);
+
+        publish("q/a", 1, 101);
+
+        until("the queue has drained", () -> queues.sum("acknowledged") == 100 && queues.sum("messages") == 0);
+        assertThat(deadTexts()).containsExactly("m0");
+    }
+
+    @Test
+    void aWorkerWhoseWholeWindowHasTimedOutIsDisconnected() {
+        start(1, properties("ack_timeout", "2s"));
+        Worker worker = new Worker(1, QUEUE, 1, text -> false);
+        publish("q/a", 0, 1);
+        until("it has timed out", () -> queues.sum("timeouts") == 1);
+        cluster.scheduler().runFor(1000);
+        assertThat(worker.client.isConnected()).isTrue();
+
+        until("it is disconnected", () -> !worker.client.isConnected());
+    }
+
+    @Test
+    void aPlaceInTheWindowOfAHungWorkerIsNoFailure() {
+        start(3, properties("max_deliveries", 1, "ack_timeout", "2s"));
+        Worker hung = new Worker(otherNode(), QUEUE, 4, text -> false);
+        publish("q/a", 0, 4);
+        hung.await(4);
+
+        expect(new Worker(1, QUEUE, 4, text -> true).client, "m1", "m2", "m3");
+    }
+
+    @Test
+    void anOutageOfAnOrderedQueueCostsOneMessageAfterTheBlockedTimeout() {
+        start(1, properties("order_by", "topic", "ack_timeout", "1s", "max_deliveries", 2, "blocked_timeout", "60s"));
+        Worker worker = new Worker(1, QUEUE, 16, text -> false);
+        worker.client.acknowledgeManually(packet -> worker.answer(packet, ReasonCode.UNSPECIFIED_ERROR));
+        publish("q/a", 0, 5);
+
+        cluster.scheduler().runFor(59_000);
+        assertThat(queues.sum("dead_lettered")).isZero();
+        cluster.scheduler().runFor(110_000);
+        assertThat(deadTexts()).containsExactly("m0");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void qos0MessagesSurviveAPowerLoss(int nodes) {
+        start(nodes, properties("max_messages", 100));
+        IntStream.range(0, 120).forEach(i -> publisher.publish("q/a", "m" + i, QoS.AT_MOST_ONCE));
+        settle();
+        assertThat(queues.sum("dropped")).isEqualTo(20);
+
+        cluster.nodes().forEach(SimNode::losePower);
+        cluster.start();
+
+        expect(
+                new Worker(1, QUEUE, 16, text -> true).client,
+                IntStream.range(0, 100).mapToObj(i -> "m" + i).toArray(String[]::new));
+    }
+
+    @Test
+    void aQos0MessageSurvivesAGracefulRestartRightAfterIt() {
+        start(1, properties());
+        SimClient observer = clean("observer", 1);
+        subscribe(observer, "q/a", QoS.AT_MOST_ONCE);
+        publisher.publish("q/a", "last", QoS.AT_MOST_ONCE);
+        until("it is routed", () -> observer.hasReceived("last"));
+
+        terminate(1);
+        cluster.start();
+
+        expect(new Worker(1, QUEUE, 16, text -> true).client, "last");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"memory", "journal", "restart", "failover", "leased"})
+    void expiredMessagesBehindLastingOnesMakeRoom(String where) {
+        SimCluster.Settings usual = SimCluster.Settings.of(where.equals("failover") ? 3 : 1);
+        boolean fits = where.equals("memory") || where.equals("leased");
+        start(
+                fits
+                        ? usual
+                        : new SimCluster.Settings(
+                                usual.nodes(), usual.downTimeout(), 200_000, usual.journalBytes(), usual.policy()),
+                properties("max_messages", 300, "order_by", "topic", "ack_timeout", "1h"));
+        for (int i = 0; i < 300; i++) {
+            publisher.publish(new SimClient.Published(
+                    "q/a", "m" + i, QoS.AT_LEAST_ONCE, false, 2000, i % 100 == 0 ? 3600 : i % 2 == 0 ? 20 : 30));
+        }
+        until("the queue is full", () -> queues.sum("messages") == 300 && publisher.isQuiet());
+        long node = otherNode();
+        if (where.equals("restart") || where.equals("failover")) {
+            queues.dispatcher().orElseThrow().kill();
+            cluster.node(node).start();
+        }
+        List<Worker> holders = where.equals("leased") ? List.of(new Worker(1, QUEUE, 1, text -> false)) : List.of();
+
+        until("the others have expired", () -> queues.sum("messages") == 3);
+
+        settle();
+        assertThat(queues.sum("dropped")).isEqualTo(297);
+        holders.forEach(holder -> holder.client.disconnect());
+        publish(clean("late", node), "q/a", "new");
+        expect(new Worker(node, QUEUE, 16, text -> true).client, "m0", "m100", "m200", "new");
     }
 
     @Test
@@ -236,7 +354,8 @@ class WorkQueueTest extends ClusterScenario {
         start(1, properties());
         publish("q/a", 0, 5);
 
-        for (int crashes = 0; crashes < 5; crashes++) {
+        // the first two crashes have several possible causes
+        for (int crashes = 0; crashes < 2 + 5; crashes++) {
             Worker worker = new Worker(1, QUEUE, 16, text -> false);
             for (int next = 1; !SimClient.text(worker.await(next).payload()).equals("m0"); next++) {
                 worker.answer(worker.await(next), ReasonCode.SUCCESS);
@@ -429,13 +548,14 @@ class WorkQueueTest extends ClusterScenario {
 
     @Test
     void fullDeadLettersDropNothingIfTheQueueRejects() {
-        start(1, properties("max_deliveries", 1, "ack_timeout", "100ms", "max_size", "1KB"));
-        Worker hung = new Worker(1, QUEUE, 16, text -> false);
+        start(1, properties("max_deliveries", 1, "max_size", "1KB"));
+        Worker broken = new Worker(1, QUEUE, 16, text -> false);
+        broken.client.acknowledgeManually(packet -> broken.answer(packet, ReasonCode.UNSPECIFIED_ERROR));
         for (int i = 0; i < 6; i++) {
             publisher.publish(new SimClient.Published("q/a", "m" + i, QoS.AT_LEAST_ONCE, false, 600));
             settle();
         }
-        hung.client.disconnect();
+        broken.client.disconnect();
 
         assertThat(publisher.acknowledged()).hasSize(4);
         assertThat(deadTexts()).containsExactly("m0", "m1");

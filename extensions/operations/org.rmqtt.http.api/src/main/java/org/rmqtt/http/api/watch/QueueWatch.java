@@ -17,7 +17,38 @@ public final class QueueWatch {
      * @param dropNanos when {@code dropped} last grew
      * @param servedNanos when the queue was last empty or had a consumer
      */
-    private record Sample(long dropped, long dropNanos, long servedNanos) {}
+    private record Sample(long dropped, long dropNanos, long servedNanos, Progress progress) {}
+
+    /**
+     * The counters when the queue last finished a message, was empty, or waited for a consumer.
+     *
+     * @param isFailing whether it has retried or been idle since; a long job within {@code ack_timeout} is no stall
+     */
+    private record Progress(long finished, long redelivered, long nanos, boolean isFailing) {
+        static Progress of(QueueControl.View queue, long nanos) {
+            return new Progress(
+                    counter(queue, "acknowledged") + counter(queue, "dead_lettered"),
+                    counter(queue, "redelivered"),
+                    nanos,
+                    false);
+        }
+
+        Progress next(QueueControl.View queue, long nowNanos) {
+            Progress now = of(queue, nowNanos);
+            boolean hasConsumers = gauge(queue, "consumers") > 0;
+            // consumers that crash on every message are absent in some samples
+            if (now.finished != finished
+                    || gauge(queue, "messages") == 0
+                    || (!hasConsumers && now.redelivered == redelivered)) {
+                return now;
+            }
+            return new Progress(
+                    finished,
+                    redelivered,
+                    nanos,
+                    isFailing || now.redelivered != redelivered || gauge(queue, "in_flight") == 0);
+        }
+    }
 
     private Map<String, Sample> samples = Map.of();
 
@@ -43,6 +74,8 @@ public final class QueueWatch {
             }
             if (nanos - sample.servedNanos >= MINUTE_NANOS) {
                 problems.add(" has messages but no consumer");
+            } else if (sample.progress.isFailing && nanos - sample.progress.nanos >= MINUTE_NANOS) {
+                problems.add(" has consumers but makes no progress");
             }
             problems.stream()
                     .map(problem -> "queue " + queue.name() + problem)
@@ -53,17 +86,23 @@ public final class QueueWatch {
     }
 
     private Sample sample(QueueControl.View queue, long nanos) {
-        long dropped = queue.counters().getOrDefault("dropped", 0L);
+        long dropped = counter(queue, "dropped");
         // drops before the first check may be of any age
-        Sample previous = samples.getOrDefault(queue.name(), new Sample(dropped, nanos - MINUTE_NANOS, nanos));
+        Sample previous = samples.getOrDefault(
+                queue.name(), new Sample(dropped, nanos - MINUTE_NANOS, nanos, Progress.of(queue, nanos)));
         boolean isServed = gauge(queue, "messages") == 0 || gauge(queue, "consumers") > 0;
         return new Sample(
                 dropped,
                 dropped > previous.dropped ? nanos : previous.dropNanos,
-                isServed ? nanos : previous.servedNanos);
+                isServed ? nanos : previous.servedNanos,
+                previous.progress.next(queue, nanos));
     }
 
     private static long gauge(QueueControl.View queue, String name) {
         return queue.gauges().getOrDefault(name, 0L);
+    }
+
+    private static long counter(QueueControl.View queue, String name) {
+        return queue.counters().getOrDefault(name, 0L);
     }
 }

@@ -20,7 +20,7 @@ class QueueWatchTest {
                 false,
                 0,
                 Map.of("dropped", dropped),
-                Map.of("messages", messages, "consumers", consumers));
+                Map.of("messages", messages, "consumers", consumers, "in_flight", consumers));
     }
 
     private List<String> at(long seconds, View queue) {
@@ -64,5 +64,29 @@ class QueueWatchTest {
                         "queue jobs has dead letters; retry or purge them",
                         "queue old is not configured but still collects messages; configure or delete it");
         assertThat(found).extracting(Finding::key).doesNotHaveDuplicates();
+    }
+
+    private static View busy(long acknowledged, long redelivered, long inFlight) {
+        return new View(
+                "jobs",
+                "a/#",
+                true,
+                true,
+                false,
+                0,
+                Map.of("acknowledged", acknowledged, "redelivered", redelivered),
+                Map.of("messages", 9L, "consumers", 1L, "in_flight", inFlight));
+    }
+
+    @Test
+    void consumersThatFinishNothingRaiseAnAlarmAfterAMinute() {
+        assertThat(at(0, busy(0, 0, 1))).isEmpty();
+        assertThat(at(600, busy(0, 0, 1))).as("a long job").isEmpty();
+        assertThat(at(605, busy(1, 0, 1))).isEmpty();
+        assertThat(at(664, busy(1, 3, 1))).isEmpty();
+        assertThat(at(665, busy(1, 3, 1))).containsExactly("queue jobs has consumers but makes no progress");
+        assertThat(at(670, busy(2, 3, 1))).isEmpty();
+        assertThat(at(730, busy(2, 3, 0))).as("nothing can be delivered").hasSize(1);
+        assertThat(at(735, busy(2, 3, 1))).hasSize(1);
     }
 }
