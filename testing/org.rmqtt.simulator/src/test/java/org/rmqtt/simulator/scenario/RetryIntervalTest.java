@@ -49,7 +49,7 @@ class RetryIntervalTest extends ClusterScenario {
     void aSlowConsumerOrLinkGetsEachMessageOnce(QoS qos, int count, int bytesPerSecond, int workMillis) {
         subscriber.setPace(new Pace(bytesPerSecond, workMillis));
 
-        expect(subscriber, publish(count, qos, 5000));
+        expect(subscriber, publish(count, qos, 1900));
     }
 
     @Test
