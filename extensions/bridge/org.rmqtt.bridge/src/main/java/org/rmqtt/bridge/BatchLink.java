@@ -1,6 +1,5 @@
 package org.rmqtt.bridge;
 
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -12,8 +11,6 @@ import java.util.function.LongSupplier;
  * @param <T> a message in the form in which it is written
  */
 public abstract class BatchLink<T> implements Link {
-    /** A rejection that may be an outage is retried so many times, with backoff, before later messages are tried. */
-    private static final int OUTAGE_RETRIES = 4;
 
     private final Site site;
     private final long maxBytes;
@@ -22,10 +19,6 @@ public abstract class BatchLink<T> implements Link {
     private final List<Parcel> parcels = new ArrayList<>();
     private final List<T> items = new ArrayList<>();
     private long bytes;
-    private int outageRetries;
-
-    /** Whether this server has been seen to reject single messages with the response that it also has for outages. */
-    private boolean isOutageResponseUnspecific;
 
     /** A batch ends with the message that reaches one of these limits. */
     protected BatchLink(Site site, int maxMessages, long maxBytes) {
@@ -50,9 +43,10 @@ public abstract class BatchLink<T> implements Link {
     protected abstract long weigh(T item);
 
     /**
-     * Writes a batch. Any exception but the following closes the link, and the batch is written again later.
+     * Writes a batch. Any exception but a rejection closes the link, and the batch is written again later.
      *
      * @throws RejectedException if the server has rejected the batch, perhaps because of one item
+     * @throws UnavailableException if the batch is not the cause; the link is closed, and the batch keeps its size
      */
     protected abstract void write(List<T> batch) throws Exception;
 
@@ -97,11 +91,12 @@ public abstract class BatchLink<T> implements Link {
             }
             if (!first.isAlone) {
                 limit.succeeded(parcels.size(), clock.getAsLong() - start);
-                outageRetries = 0;
             }
             parcels.forEach(Parcel::delivered);
         } catch (RejectedException e) {
             rejected(first, e);
+        } catch (UnavailableException e) {
+            throw e;
         } catch (Exception e) {
             limit.failed(parcels.size());
             throw e;
@@ -111,19 +106,19 @@ public abstract class BatchLink<T> implements Link {
         site.wake();
     }
 
-    private void rejected(Parcel first, RejectedException rejection) throws IOException {
+    private void rejected(Parcel first, RejectedException rejection) throws UnavailableException {
+        Outlet outlet = first.load.outlet();
+        String reason = Words.of(rejection);
+        if (rejection.mayBeOutage() && !outlet.persists(first, reason)) {
+            throw new UnavailableException(reason);
+        }
         if (!first.isAlone) {
             limit.rejected(parcels.size());
         }
-        if (rejection.mayBeOutage() && !isOutageResponseUnspecific && outageRetries < OUTAGE_RETRIES) {
-            outageRetries++;
-            throw new IOException(rejection.getMessage());
-        }
         if (parcels.size() == 1) {
-            isOutageResponseUnspecific |= rejection.mayBeOutage() && first.isLastAttempt;
-            first.refused(Words.of(rejection));
+            outlet.rejected(first, reason, rejection.mayBeOutage());
         } else {
-            first.load.outlet().putBack(parcels);
+            outlet.putBack(parcels);
         }
     }
 

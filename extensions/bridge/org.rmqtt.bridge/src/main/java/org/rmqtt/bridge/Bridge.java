@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -85,7 +86,8 @@ final class Bridge implements BridgeControl {
         List<Route> routes = plugin.routes(settings);
         isIngress = routes.isEmpty();
         FeedSettings queue = routes.isEmpty() ? FeedSettings.of(site.name()) : queue(settings, routes);
-        outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime);
+        outlet = new Outlet(site, routes, queue.maxAge(), System::nanoTime, new SplittableRandom());
+        site.setOldestPending(outlet::oldestPendingMillis);
         feed = routes.isEmpty() && (settings.flag("on_every_node") || plugin.isShared(settings))
                 ? null
                 : runtime.feed(queue, outlet::offer);
@@ -271,8 +273,14 @@ final class Bridge implements BridgeControl {
             site.meters().add(Meters.Count.FAILURES, 1);
             become(State.DOWN, Words.of(cause));
         }
+        boolean hasSuspect = isOpen && !isEnding && outlet.linkFailed(link, cause);
         disconnect(false);
-        pauseNanos = Math.min(2 * pauseNanos, site.reconnectInterval().toNanos());
+        if (hasSuspect) {
+            return;
+        }
+        pauseNanos = Math.min(
+                2 * (outlet.takeAnswer() ? FIRST_PAUSE_NANOS : pauseNanos),
+                site.reconnectInterval().toNanos());
         retryNanos = System.nanoTime() + ThreadLocalRandom.current().nextLong(pauseNanos / 2, pauseNanos);
     }
 

@@ -3,7 +3,7 @@ package org.rmqtt.bridge;
 /**
  * The way to another system. One thread calls it, which may block and may be interrupted. After a failure the link is
  * closed, opened again, and given what was not answered, in the same order; if any of that is not wanted any more, a new
- * link is made.
+ * link is made. Repeated failures count against the message in flight, except for an {@link UnavailableException}.
  */
 public interface Link {
     /** Connects. */
@@ -41,6 +41,11 @@ public interface Link {
 
     /** Whether its library sends again without duplicates, so that it is not closed if answers fail to come. */
     default boolean repeatsItself() {
+        return false;
+    }
+
+    /** Whether it finds and rejects a message that breaks its connection. Otherwise the bridge does, by sending fewer messages at a time. */
+    default boolean isolatesFailures() {
         return false;
     }
 

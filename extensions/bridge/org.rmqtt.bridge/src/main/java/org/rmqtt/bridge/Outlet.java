@@ -11,8 +11,11 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 import org.rmqtt.api.feed.Feed;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.retry.FailurePolicy.Verdict;
 import org.rmqtt.bridge.Parcel.Stage;
 
 /**
@@ -36,8 +39,14 @@ final class Outlet {
     /** One for each entry. */
     private final List<Suspects> suspects;
 
-    /** Rejected parcels and passed trials, on their way to the thread of the bridge. */
-    private final Queue<Parcel> undecided = new ConcurrentLinkedQueue<>();
+    private final TransientErrors transientErrors = new TransientErrors();
+    private final SlowStart slowStart;
+
+    /** The parcels that have a response, on their way to the thread of the bridge. */
+    private final Queue<Parcel> outcomes = new ConcurrentLinkedQueue<>();
+
+    /** Whether one of those is a failure or a trial, so that sending has to wait for the decision. */
+    private volatile boolean isUndecided;
 
     /** Dead letters that could not be stored. */
     private final Queue<Parcel> unstored = new ConcurrentLinkedQueue<>();
@@ -57,15 +66,20 @@ final class Outlet {
     private long stallNanos;
 
     private int lastOpen;
+    private long sentNanos;
 
-    Outlet(Site site, List<Route> routes, Duration maxAge, LongSupplier clock) {
+    /** When the last message that the feed has offered was published. */
+    private long offeredMillis;
+
+    Outlet(Site site, List<Route> routes, Duration maxAge, LongSupplier clock, RandomGenerator random) {
         this.site = site;
         this.router = new Router(routes);
         this.clock = clock;
         this.maxAgeMillis = maxAge.toMillis();
         this.suspects = routes.stream()
-                .map(route -> new Suspects(site.timeout().toNanos(), unsent))
+                .map(route -> new Suspects(site.timeout().toNanos(), unsent, random))
                 .toList();
+        this.slowStart = new SlowStart(site.timeout().toNanos());
     }
 
     Site site() {
@@ -122,6 +136,19 @@ final class Outlet {
                 .orElse("");
     }
 
+    /** See {@link Site#oldestPendingMillis}. */
+    long oldestPendingMillis() {
+        Feed.Queue queue = site.queue();
+        if (!hasSuspects) {
+            return queue.messages() == 0 ? Long.MAX_VALUE : queue.oldestMillis();
+        }
+        return parcels()
+                .filter(parcel -> parcel.stage != Stage.SETTLED && parcel.rejection == null)
+                .mapToLong(parcel -> parcel.queuedMillis)
+                .min()
+                .orElse(behindWindow() > 0 ? offeredMillis : Long.MAX_VALUE);
+    }
+
     // ---- sending
 
     /** Sends what the link accepts. */
@@ -136,7 +163,7 @@ final class Outlet {
         Inlet inlet = site.inlet();
         while (!unsent.isEmpty()
                 && !inlet.hasFailed()
-                && undecided.isEmpty()
+                && !isUndecided
                 && send(link, unsent.element(), now, nowMillis)) {
             unsent.remove();
         }
@@ -151,28 +178,30 @@ final class Outlet {
             return true;
         }
         String failure = parcel.failure;
-        if (hasSentAhead && sentAhead.remove(parcel.id())) {
+        if (hasSentAhead
+                && (parcel.load.isQueued() ? sentAhead.remove(parcel.id()) : sentAhead.contains(parcel.id()))) {
             parcel.load.settle(parcel);
         } else if (!parcel.wasSent && isOld(parcel, nowMillis)) {
             expire(parcel);
         } else if (failure != null) {
             deadLetter(parcel, Stage.UNSENT, failure);
-        } else if (!suspects.get(parcel.route()).holds(parcel, now)) {
-            return handOver(link, parcel);
+        } else if (!suspects.get(parcel.route()).holds(parcel)) {
+            return slowStart.admits(parcel, now) && handOver(link, parcel, now);
         }
         return true;
     }
 
-    private boolean handOver(Link link, Parcel parcel) throws Exception {
+    private boolean handOver(Link link, Parcel parcel, long now) throws Exception {
         if (!parcel.load.move(parcel, Stage.UNSENT, Stage.IN_FLIGHT)) {
             return true;
         }
+        suspects.get(parcel.route()).started(parcel, now);
         try {
             if (!link.send(parcel)) {
                 return !parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.UNSENT);
             }
         } catch (RejectedException e) {
-            rejected(parcel, Words.of(e));
+            rejected(parcel, Words.of(e), e.mayBeOutage());
         } catch (IllegalArgumentException e) {
             deadLetter(parcel, Stage.IN_FLIGHT, Words.of(e));
         }
@@ -180,6 +209,8 @@ final class Outlet {
             site.meters().add(Meters.Count.REPEATED, 1);
         }
         parcel.wasSent = true;
+        sentNanos = now;
+        slowStart.sent(parcel, now);
         return true;
     }
 
@@ -192,7 +223,7 @@ final class Outlet {
 
     private void expire(Parcel parcel) {
         String rejection = parcel.rejection;
-        if (rejection == null) {
+        if (rejection == null || (parcel.isAmbiguous && !parcel.attempts.isBlamed())) {
             settle(parcel, Meters.Count.DROPPED);
         } else {
             deadLetter(parcel, Stage.UNSENT, rejection);
@@ -204,6 +235,7 @@ final class Outlet {
         List<Message> messages = batch.messages();
         for (int place = 0; place < messages.size(); place++) {
             router.route(load, place, ++position, messages.get(place));
+            offeredMillis = messages.get(place).createdMillis();
         }
         if (load.open() == 0) {
             batch.acknowledge();
@@ -223,6 +255,7 @@ final class Outlet {
     /** A batch was rejected as a whole: its parcels are next to be sent, in smaller batches. */
     void putBack(List<Parcel> batch) {
         hasRejection = true;
+        transientErrors.rejected();
         for (int i = batch.size() - 1; i >= 0; i--) {
             Parcel parcel = batch.get(i);
             if (parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.UNSENT)) {
@@ -246,10 +279,67 @@ final class Outlet {
                 load.parcels().forEach(parcel -> parcel.note(null));
             }
         }
-        suspects.forEach(Suspects::removeWithdrawn);
+        suspects.forEach(isNewLink ? Suspects::removeWithdrawn : Suspects::rewind);
+        slowStart.restart();
     }
 
     // ---- evidence
+
+    /** Records an ambiguous error, and returns whether it has lasted long enough to suspect a message. */
+    boolean persists(Parcel parcel, String error) {
+        return transientErrors.persists(error, parcel.attempts);
+    }
+
+    /** The link has failed. Returns whether that makes a message a suspect, whose backoff then replaces that of the link. */
+    boolean linkFailed(Link link, Throwable cause) {
+        readOutcomes(clock.getAsLong());
+        if (link.isolatesFailures() || UnavailableException.isCauseOf(cause)) {
+            return false;
+        }
+        List<Parcel> inFlight = Stream.concat(
+                        parcels().filter(parcel -> parcel.stage == Stage.IN_FLIGHT),
+                        suspects.stream().flatMap(entry -> entry.sampleInFlight().stream()))
+                .toList();
+        if (!(link instanceof BatchLink)) {
+            inFlight.forEach(parcel -> parcel.linkFailures++);
+        }
+        // the text of a connection error varies
+        String kind = clock.getAsLong() - sentNanos >= site.timeout().toNanos() / 2 ? "timeout" : "disconnect";
+        if (inFlight.size() != 1 || !persists(inFlight.get(0), kind)) {
+            return false;
+        }
+        rejected(inFlight.get(0), Words.of(cause), true);
+        return true;
+    }
+
+    private Stream<Parcel> parcels() {
+        return loads.stream().flatMap(load -> load.parcels().stream());
+    }
+
+    private void readOutcomes(long now) {
+        isUndecided = false;
+        for (Parcel parcel = outcomes.poll(); parcel != null; parcel = outcomes.poll()) {
+            if (parcel.stage == Stage.HELD) {
+                hasRejection = true;
+                parcel.wasSent = false;
+            }
+
+            Suspects entry = suspects.get(parcel.route());
+            String rejection = parcel.rejection;
+            if (rejection == null) {
+                transientErrors.accepted(parcel.isAmbiguous);
+                entry.accepted(parcel, now);
+                continue;
+            }
+            transientErrors.rejected();
+            if (!parcel.load.isWithdrawn() && entry.failed(parcel, now) == Verdict.DEAD_LETTER) {
+                if (parcel.isAmbiguous) {
+                    transientErrors.suspectConfirmed();
+                }
+                deadLetter(parcel, Stage.HELD, rejection);
+            }
+        }
+    }
 
     private void decide(Link link, long now) {
         for (Parcel parcel = unstored.poll(); parcel != null; parcel = unstored.poll()) {
@@ -257,21 +347,16 @@ final class Outlet {
                 unsent.addFirst(parcel);
             }
         }
-        for (Parcel parcel = undecided.poll(); parcel != null; parcel = undecided.poll()) {
-            hasRejection = true;
-            parcel.wasSent = false;
-            if (!parcel.load.isWithdrawn()) {
-                suspects.get(parcel.route()).add(parcel, now);
-            }
-        }
+        long maxBackoff = site.reconnectInterval().toNanos();
+        suspects.forEach(entry -> entry.setMaxBackoff(maxBackoff));
+        readOutcomes(now);
         boolean supportsTrial = link instanceof BatchLink<?> batches && batches.supportsTrial();
         if (hasSuspects && isStalled(now)) {
             resolveStall(now, supportsTrial);
         }
-        long maxBackoff = site.reconnectInterval().toNanos();
         boolean hasAny = false;
         for (Suspects entry : suspects) {
-            entry.decide(now, maxBackoff, supportsTrial);
+            entry.decide(now, supportsTrial);
             hasAny |= !entry.isEmpty();
         }
         hasSuspects = hasAny;
@@ -300,12 +385,14 @@ final class Outlet {
     /** If other entries work, the suspects make room for them. Otherwise the newest message of the queue is tried, as a sample. */
     private void resolveStall(long now, boolean supportsTrial) {
         stallNanos = now + Math.max(PATIENCE_NANOS, site.reconnectInterval().toNanos());
+        long accepted = suspects.stream()
+                .filter(Suspects::isEmpty)
+                .mapToLong(Suspects::acceptedPosition)
+                .max()
+                .orElse(0);
         boolean hasEvidence = false;
         for (Suspects entry : suspects) {
-            if (!entry.isEmpty() && suspects.stream().anyMatch(other -> other.hasAcceptedSince(entry.sinceNanos()))) {
-                entry.release(Long.MAX_VALUE);
-                hasEvidence = true;
-            }
+            hasEvidence |= entry.borrowEvidence(accepted, now);
         }
         if (!hasEvidence) {
             site.newest().ifPresent(newest -> sample(newest, supportsTrial));
@@ -327,16 +414,15 @@ final class Outlet {
     // ---- outcomes, on any thread
 
     void delivered(Parcel parcel) {
+        parcel.rejection = null;
         if (parcel.isTrial) {
-            parcel.rejection = null;
-            suspects.get(parcel.route()).accepted(parcel);
             hold(parcel);
             return;
         }
         if (!parcel.load.isQueued()) {
             rememberSentAhead(parcel);
         }
-        suspects.get(parcel.route()).accepted(parcel);
+        outcomes.add(parcel);
         settle(parcel, Meters.Count.SENT);
     }
 
@@ -350,18 +436,18 @@ final class Outlet {
         hasSentAhead = true;
     }
 
-    void rejected(Parcel parcel, String reason) {
-        parcel.rejection = reason;
-        if (parcel.isLastAttempt) {
-            deadLetter(parcel, Stage.IN_FLIGHT, reason);
-        } else {
+    void rejected(Parcel parcel, String reason, boolean isAmbiguous) {
+        if (parcel.stage == Stage.IN_FLIGHT) {
+            parcel.rejection = reason;
+            parcel.isAmbiguous = isAmbiguous;
             hold(parcel);
         }
     }
 
     private void hold(Parcel parcel) {
         if (parcel.load.move(parcel, Stage.IN_FLIGHT, Stage.HELD)) {
-            undecided.add(parcel);
+            outcomes.add(parcel);
+            isUndecided = true;
             site.wake();
         }
     }
@@ -386,7 +472,7 @@ final class Outlet {
         if (!hasAnswer) {
             hasAnswer = true;
         }
-        if (hasSuspects) {
+        if (hasSuspects || slowStart.isActive()) {
             site.wake();
         }
         return isFirst;

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.api.retry.FailurePolicy;
 import org.rmqtt.expression.Variables;
 
 /** One message on its way out by one route. What has become of it may be told on any thread; the first word counts. */
@@ -49,8 +50,13 @@ public final class Parcel {
     /** Why the server has rejected it last; null if it has not. */
     volatile String rejection;
 
-    /** Whether a rejection makes it a dead letter. This and the next two are set before it is handed to the link. */
-    boolean isLastAttempt;
+    /** Whether its last failure was one that outages cause too, such as status 502 or a closed connection. */
+    volatile boolean isAmbiguous;
+
+    FailurePolicy.Attempts attempts = new FailurePolicy.Attempts();
+
+    /** How often a pipelined link has failed while it was in flight. */
+    int linkFailures;
 
     /** Whether it must be the only message of its batch. */
     boolean isAlone;
@@ -195,6 +201,6 @@ public final class Parcel {
      * rejecting it while it accepts other messages.
      */
     public void refused(String why) {
-        load.outlet().rejected(this, why);
+        load.outlet().rejected(this, why, false);
     }
 }

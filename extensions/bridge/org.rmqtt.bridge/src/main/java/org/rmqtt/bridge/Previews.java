@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import org.rmqtt.api.bridge.BridgeTester.Preview;
 import org.rmqtt.api.config.Table;
@@ -27,7 +28,8 @@ final class Previews {
                 Topics.matches(route.filter(), message.topic())
                         ? route.mapping().hasItems() ? NO_ITEMS : FILTERED
                         : new Preview(false, "the topic does not match " + route.filter())));
-        for (Parcel parcel : new Outlet(site, routes, Duration.ZERO, System::nanoTime).preview(message)) {
+        for (Parcel parcel :
+                new Outlet(site, routes, Duration.ZERO, System::nanoTime, new SplittableRandom()).preview(message)) {
             previews.set(
                     parcel.route(),
                     parcel.failure == null

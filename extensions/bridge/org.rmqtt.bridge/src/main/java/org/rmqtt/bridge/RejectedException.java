@@ -17,7 +17,7 @@ public final class RejectedException extends IllegalArgumentException {
     /**
      * A rejection of a batch.
      *
-     * @param mayBeOutage whether servers also respond in this way when they are unwell, so that a {@link BatchLink} retries a few times first
+     * @param mayBeOutage whether servers also respond in this way during an outage, so that a dead letter needs more evidence
      */
     public RejectedException(String reason, boolean mayBeOutage) {
         super(reason);

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.function.LongSupplier;
 import javax.net.ssl.SSLContext;
 import org.osgi.framework.BundleContext;
 import org.rmqtt.api.broker.BrokerRuntime;
@@ -37,6 +38,7 @@ public final class Site {
     private volatile Inlet inlet;
     private volatile String node;
     private volatile Feed feed;
+    private volatile LongSupplier oldestPending = () -> Long.MAX_VALUE;
 
     /** Null in a test, and if dead letters are not stored. */
     private volatile Feed deadLetters;
@@ -180,6 +182,18 @@ public final class Site {
     /** The outgoing queue. */
     public Feed.Queue queue() {
         return feed == null ? Feed.Queue.NONE : feed.queue();
+    }
+
+    /**
+     * When the oldest queued message was published that the server has neither accepted nor rejected; {@link Long#MAX_VALUE} if there is none.
+     * It lags like {@link #queue}. Call it only on the thread that calls the link.
+     */
+    public long oldestPendingMillis() {
+        return oldestPending.getAsLong();
+    }
+
+    void setOldestPending(LongSupplier millis) {
+        oldestPending = millis;
     }
 
     /** Adds the retained messages of some routes' filters to the outgoing queue. */

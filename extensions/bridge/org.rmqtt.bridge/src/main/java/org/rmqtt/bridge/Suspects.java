@@ -1,5 +1,6 @@
 package org.rmqtt.bridge;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
@@ -7,54 +8,74 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.random.RandomGenerator;
 import org.jetbrains.annotations.Nullable;
+import org.rmqtt.api.retry.FailurePolicy;
+import org.rmqtt.api.retry.FailurePolicy.Verdict;
 import org.rmqtt.bridge.Parcel.Stage;
 
 /**
- * The messages of one entry that the server has rejected, until there is evidence of who is at fault (ADR 84).
- *
- * <p>While there are suspects, the entry's messages are sent one at a time, as probes. If a later message is accepted, the suspects before it get a
- * last attempt, and become dead letters if they are rejected again. If none is accepted, the destination is at fault, and all wait.
- * The feed's window bounds them. Confined to the thread of the bridge, except for {@link #accepted}.
+ * The failed messages of one entry, and those that wait behind them. It sends them one at a time, as probes, in an order that gives the
+ * {@link FailurePolicy} its evidence and reorders as few as possible (ADR 84). The feed's window bounds them. Confined to the thread of the bridge.
  */
 final class Suspects {
-    private static final long FIRST_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final int MAX_REJECTIONS = 2;
+
+    /** Enough that a server which fails at random is very unlikely to single out a good message. */
+    private static final int MAX_AMBIGUOUS_FAILURES = 16;
+
+    /** Bad messages often come in runs, so this many consecutive rejections cause no backoff. */
+    private static final int REJECTION_BUDGET = 100;
+
     private static final Comparator<Parcel> IN_ORDER =
             Comparator.<Parcel>comparingLong(parcel -> parcel.position).thenComparing(parcel -> parcel.load.isQueued());
 
     private final long evidenceLifetimeNanos;
     private final Deque<Parcel> unsent;
+    private final FailurePolicy policy;
+    private final FailurePolicy.Receiver server = new FailurePolicy.Receiver();
     private final NavigableSet<Parcel> rejected = new TreeSet<>(IN_ORDER);
     private final NavigableSet<Parcel> untried = new TreeSet<>(IN_ORDER);
 
-    /** The highest position that was accepted since the last decision; 0 if none. */
-    private final AtomicLong accepted = new AtomicLong();
+    /** The suspects that are retried next, because there is new evidence against them. */
+    private final Deque<Parcel> accused = new ArrayDeque<>();
 
     /** The attempt whose outcome is awaited. */
     private @Nullable Parcel probe;
 
-    /** The suspect that was last tried again besides the first one. */
-    private @Nullable Parcel revisited;
+    /** The position of the suspect that was last retried besides the first one. */
+    private long revisitedPosition;
 
-    /** Whether the server has just repeated its rejection, so that a later message is unlikely to overtake one that would pass now. */
+    /** Whether a probe has just failed, so that a later message is unlikely to overtake one that would pass now. */
     private boolean isRejecting;
 
-    private boolean isRevisitDue;
+    /** Each retry of the first suspect after a backoff allows one probe with a later message. */
+    private boolean isLaterProbeDue;
+
+    private int laterProbes;
+    private boolean hasNewEvidence;
     private String reason = "";
     private long sinceNanos;
-    private long retryNanos;
-    private long backoffNanos;
+    private long acceptedPosition;
 
-    /** The destination has accepted the message at this position, at {@code acceptedNanos} or shortly before. */
-    private long evidencePosition;
+    /** The position of the last message of another entry that was used as evidence. */
+    private long borrowedPosition;
 
-    private long acceptedNanos;
+    /** A message at this position was accepted out of turn. Until the deadline, one rejection makes an earlier message a dead letter. */
+    private long skippedToPosition;
+
+    private long skipDeadlineNanos;
 
     /** Messages that are to be sent are put at the front of {@code unsent}. */
-    Suspects(long evidenceLifetimeNanos, Deque<Parcel> unsent) {
+    Suspects(long evidenceLifetimeNanos, Deque<Parcel> unsent, RandomGenerator random) {
         this.evidenceLifetimeNanos = evidenceLifetimeNanos;
         this.unsent = unsent;
+        this.policy = new FailurePolicy(MIN_BACKOFF_NANOS, MIN_BACKOFF_NANOS, random);
+    }
+
+    void setMaxBackoff(long nanos) {
+        policy.setBackoff(Math.min(MIN_BACKOFF_NANOS, nanos), nanos);
     }
 
     boolean isEmpty() {
@@ -63,16 +84,26 @@ final class Suspects {
 
     /** How many messages of the window wait here. */
     int size() {
-        return rejected.size() + untried.size();
+        return rejected.size() + untried.size() - (hasSample() ? 1 : 0);
     }
 
-    /** Whether every message here has been tried, and none is in flight. */
+    private boolean hasSample() {
+        return !untried.isEmpty() && !untried.last().load.isQueued();
+    }
+
+    /** Whether no message is in flight, and the next probe waits for a backoff. */
     boolean isExhausted() {
-        return probe == null && untried.isEmpty();
+        return probe == null && !hasNextProbe();
     }
 
     boolean hasNextProbe() {
-        return probe == null && !untried.isEmpty();
+        return probe == null && !untried.isEmpty() && hasBudget();
+    }
+
+    private boolean hasBudget() {
+        return !server.isDown()
+                || rejected.isEmpty()
+                || (!rejected.last().isAmbiguous && server.failures() < REJECTION_BUDGET);
     }
 
     /** When the first of the present suspects was rejected. */
@@ -80,9 +111,9 @@ final class Suspects {
         return sinceNanos;
     }
 
-    /** Whether the entry works, and has delivered a message since some time. */
-    boolean hasAcceptedSince(long nanos) {
-        return isEmpty() && evidencePosition > 0 && acceptedNanos - nanos >= 0;
+    /** The highest position that the server has accepted; 0 if none. */
+    long acceptedPosition() {
+        return acceptedPosition;
     }
 
     /** Describes the rejections for operators. */
@@ -90,112 +121,164 @@ final class Suspects {
         return "the server has accepted no message since it rejected one: " + reason;
     }
 
-    /** The server has accepted a message; any thread. */
-    void accepted(Parcel parcel) {
-        accepted.accumulateAndGet(parcel.position, Math::max);
-    }
-
     /** Takes a message that is next to be sent, and returns true, if it has to wait behind suspects. */
-    boolean holds(Parcel parcel, long now) {
-        if (parcel != probe && !isEmpty() && !parcel.isLastAttempt) {
-            return parcel.load.move(parcel, Stage.UNSENT, Stage.HELD) && untried.add(parcel);
+    boolean holds(Parcel parcel) {
+        if (parcel == probe || isEmpty() || (!parcel.isAmbiguous && policy.hasEvidenceAgainst(parcel.attempts))) {
+            return false;
         }
-        parcel.isLastAttempt |= hasEvidenceAgainst(parcel, now);
-        return false;
+        if (hasSample()) {
+            untried.pollLast();
+        }
+        return parcel.load.move(parcel, Stage.UNSENT, Stage.HELD) && untried.add(parcel);
     }
 
-    private boolean hasEvidenceAgainst(Parcel parcel, long now) {
-        return parcel.position < evidencePosition
-                && now - acceptedNanos < evidenceLifetimeNanos
-                && parcel.load.isQueued();
+    // ---- outcomes
+
+    void started(Parcel parcel, long now) {
+        policy.started(parcel.attempts, server, now);
     }
 
-    /** Takes a message that the server has rejected, or that has passed a trial. */
-    void add(Parcel parcel, long now) {
+    /** The server has accepted a message, or the message has passed a trial. */
+    void accepted(Parcel parcel, long now) {
+        if (parcel.attempts.failures() > 0 && !parcel.isAmbiguous) {
+            skippedToPosition = 0;
+        } else if (parcel == probe && (!parcel.load.isQueued() || !hasBudget())) {
+            skipTo(parcel.position, now);
+        }
+        policy.succeeded(parcel.attempts, server);
+        acceptedPosition = Math.max(acceptedPosition, parcel.position);
+        hasNewEvidence = true;
+        probe = parcel == probe ? null : probe;
+        if (parcel.isTrial && !isGone(parcel)) {
+            parcel.attempts = new FailurePolicy.Attempts();
+            untried.add(parcel);
+        }
+    }
+
+    /** Another entry has delivered the message at a position. Returns whether that is new evidence against the messages that wait here. */
+    boolean borrowEvidence(long position, long now) {
+        if (rejected.isEmpty() || position <= Math.max(borrowedPosition, rejected.first().position)) {
+            return false;
+        }
+        borrowedPosition = position;
+        skipTo(position, now);
+        if (rejected.first().isAmbiguous) {
+            FailurePolicy.Attempts other = new FailurePolicy.Attempts();
+            policy.started(other, server, now);
+            policy.succeeded(other, server);
+        }
+        hasNewEvidence = true;
+        return true;
+    }
+
+    private void skipTo(long position, long now) {
+        skippedToPosition = position;
+        skipDeadlineNanos = now + evidenceLifetimeNanos;
+    }
+
+    /** Takes a message that has failed, unless it is a dead letter now. */
+    Verdict failed(Parcel parcel, long now) {
         if (isEmpty()) {
             sinceNanos = now;
-            retryNanos = now;
-            backoffNanos = FIRST_BACKOFF_NANOS / 2;
         }
+        Verdict verdict = policy.failed(parcel.attempts, server, maxFailures(parcel, now), now);
         if (parcel == probe) {
             probe = null;
-            isRejecting = true;
+            isRejecting = verdict == Verdict.RETRY;
         }
-        String rejection = parcel.rejection;
-        if (!parcel.load.isQueued()) {
-            return;
-        }
-        if (rejection == null) {
-            untried.add(parcel);
-        } else {
-            reason = rejection;
+        if (verdict == Verdict.RETRY && parcel.load.isQueued()) {
+            reason = parcel.rejection;
             rejected.add(parcel);
         }
+        return verdict;
     }
 
-    /** Sends the next probe, or lets all messages go on. */
-    void decide(long now, long maxBackoffNanos, boolean supportsTrial) {
-        long position = accepted.getAndSet(0);
-        if (position > 0) {
-            evidencePosition =
-                    now - acceptedNanos < evidenceLifetimeNanos ? Math.max(evidencePosition, position) : position;
-            acceptedNanos = now;
-            release(evidencePosition);
+    private int maxFailures(Parcel parcel, long now) {
+        if (parcel.isAmbiguous) {
+            return MAX_AMBIGUOUS_FAILURES;
         }
+        return parcel.position < skippedToPosition && now - skipDeadlineNanos < 0 ? 1 : MAX_REJECTIONS;
+    }
+
+    // ---- probes
+
+    /** Sends the next probe, or lets all messages go on. */
+    void decide(long now, boolean supportsTrial) {
         if (probe != null && (probe.stage == Stage.SETTLED || probe.stage == Stage.STORING)) {
             probe = null;
         }
+        if (hasNewEvidence && !isEmpty()) {
+            accused.clear();
+            rejected.stream()
+                    .filter(parcel -> policy.hasEvidenceAgainst(parcel.attempts))
+                    .forEach(accused::add);
+            if (accused.stream().noneMatch(parcel -> parcel.isAmbiguous)) {
+                release();
+            }
+        }
+        hasNewEvidence = false;
         if (probe != null || isEmpty()) {
             return;
         }
         if (rejected.isEmpty()) {
-            release(0);
-        } else if (isRejecting && !untried.isEmpty()) {
-            send(untried.first(), supportsTrial);
-        } else if (isRejecting && isRevisitDue && rejected.size() > 1) {
-            // the first suspect may be at fault itself, while the destination is repaired
-            Parcel next = revisited == null ? null : rejected.higher(revisited);
-            revisited = next == null || next == rejected.first()
-                    ? rejected.tailSet(rejected.first(), false).first()
-                    : next;
-            isRevisitDue = false;
-            send(revisited, supportsTrial);
-        } else if (now - retryNanos >= 0) {
-            backoffNanos = Math.min(2 * backoffNanos, maxBackoffNanos);
-            retryNanos = now + backoffNanos;
-            isRevisitDue = true;
-            send(rejected.first(), false);
-        } else if (!untried.isEmpty()) {
-            send(rejected.first(), false);
-        }
-        isRejecting = false;
-    }
-
-    private void send(Parcel parcel, boolean isTrial) {
-        rejected.remove(parcel);
-        untried.remove(parcel);
-        parcel.isAlone = true;
-        parcel.isTrial = isTrial;
-        parcel.load.move(parcel, Stage.HELD, Stage.UNSENT);
-        probe = parcel;
-        unsent.addFirst(parcel);
-    }
-
-    /** Lets all messages go on, in order. The suspects before a position have their last attempt. */
-    void release(long position) {
-        probe = null;
-        revisited = null;
-        isRejecting = false;
-        if (isEmpty()) {
+            release();
             return;
         }
+        Parcel next = nextProbe(now);
+        isRejecting = false;
+        if (next != null) {
+            next.isAlone = true;
+            next.isTrial = supportsTrial && (rejected.lower(next) != null || untried.lower(next) != null);
+            rejected.remove(next);
+            untried.remove(next);
+            next.load.move(next, Stage.HELD, Stage.UNSENT);
+            probe = next;
+            unsent.addFirst(next);
+        }
+    }
+
+    private @Nullable Parcel nextProbe(long now) {
+        Parcel first = rejected.first();
+        if (!accused.isEmpty()) {
+            return accused.remove();
+        }
+        if (hasNextProbe()) {
+            return isRejecting ? untried.first() : first;
+        }
+        if (isRejecting && isLaterProbeDue && rejected.size() + untried.size() > 1) {
+            isLaterProbeDue = false;
+            return laterProbe();
+        }
+        isLaterProbeDue = server.isReady(now) && now - first.attempts.retryAt() >= 0;
+        return isLaterProbeDue ? first : null;
+    }
+
+    /** Any part of the window may be bad, so this takes turns: the newest message, the oldest untried one, the newest, another suspect. */
+    private Parcel laterProbe() {
+        int turn = laterProbes++ & 3;
+        if (!untried.isEmpty() && (turn < 3 || rejected.size() == 1)) {
+            return turn == 1 ? untried.first() : untried.last();
+        }
+        NavigableSet<Parcel> others = rejected.tailSet(rejected.first(), false);
+        Parcel next = others.stream()
+                .filter(parcel -> parcel.position > revisitedPosition)
+                .findFirst()
+                .orElseGet(others::first);
+        revisitedPosition = next.position;
+        return next;
+    }
+
+    /** Lets all messages go on, in order. Those that are still suspected get a batch of their own. */
+    private void release() {
+        probe = null;
+        isRejecting = false;
+        laterProbes = 0;
         untried.addAll(rejected);
         List<Parcel> next = new ArrayList<>();
         for (Parcel parcel : untried) {
-            parcel.isLastAttempt = parcel.rejection != null && parcel.position < position;
-            parcel.isAlone = parcel.isLastAttempt;
+            parcel.isAlone = policy.hasEvidenceAgainst(parcel.attempts) || parcel.attempts.isBlamed();
             parcel.isTrial = false;
-            parcel.rejection = parcel.isLastAttempt ? parcel.rejection : null;
+            parcel.rejection = parcel.isAlone ? parcel.rejection : null;
             if (parcel.load.isQueued() && parcel.load.move(parcel, Stage.HELD, Stage.UNSENT)) {
                 next.add(parcel);
             }
@@ -206,12 +289,27 @@ final class Suspects {
         unsent.addAll(next);
         rejected.clear();
         untried.clear();
+        accused.clear();
+    }
+
+    /** The link is closed. A sample that was in flight is sent again, like any other probe. */
+    void rewind() {
+        isRejecting = false;
+        if (probe != null && !probe.load.isQueued()) {
+            unsent.addAll(probe.load.rewind().stream().filter(probe::equals).toList());
+        }
+    }
+
+    /** The sample that awaits its response, if any. */
+    List<Parcel> sampleInFlight() {
+        return probe != null && !probe.load.isQueued() && probe.stage == Stage.IN_FLIGHT ? List.of(probe) : List.of();
     }
 
     /** Forgets the messages that the feed has withdrawn, and a sample. */
     void removeWithdrawn() {
         rejected.removeIf(Suspects::isGone);
         untried.removeIf(Suspects::isGone);
+        accused.removeIf(Suspects::isGone);
         probe = probe == null || isGone(probe) ? null : probe;
     }
 

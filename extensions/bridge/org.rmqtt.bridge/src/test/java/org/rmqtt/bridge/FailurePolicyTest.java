@@ -11,6 +11,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.rmqtt.bridge.ModelBridge.Failure;
 import org.rmqtt.bridge.ModelBridge.Kind;
 
 /** Who is blamed for a rejection, for each kind of link. */
@@ -91,7 +92,9 @@ class FailurePolicyTest {
         bridge.publish("b", List.of("last"));
         bridge.run(10 * SECOND);
         assertThat(bridge.written).endsWith("last");
-        assertThat(bridge.deadLetters()).hasSize(50);
+        assertThat(bridge.deadLetters())
+                .as("those that the other entry has overtaken")
+                .hasSize(40);
     }
 
     @ParameterizedTest
@@ -108,6 +111,47 @@ class FailurePolicyTest {
 
         assertThat(bridge.written).containsExactlyInAnyOrder("m0", "m1", "m2");
         assertThat(bridge.deadLetters()).containsExactly("bad");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOutageGetsBackoffWhateverItsError(Failure failure) {
+        ModelBridge bridge = new ModelBridge(Kind.REQUESTS, 4096);
+        bridge.serverFailure = failure;
+        bridge.isFailing = () -> bridge.now < 40 * SECOND;
+        bridge.publish("a", numbered("m", 3000));
+
+        bridge.run(39 * SECOND);
+        assertThat(bridge.attempts).isLessThan(failure == Failure.REJECTION ? 140 : 60);
+
+        bridge.run(20 * SECOND);
+        assertThat(bridge.written).isEqualTo(numbered("m", 3000));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"UNAVAILABLE", "SERVER_ERROR"})
+    void aRateLimitDoesNotShrinkBatches(Failure failure) {
+        ModelBridge bridge = new ModelBridge(Kind.REQUESTS, 100);
+        bridge.serverFailure = failure;
+        bridge.isFailing = bridge.rateLimit(SECOND);
+        bridge.publish("a", numbered("m", 1000));
+
+        bridge.run(30 * SECOND);
+
+        assertThat(bridge.written).isEqualTo(numbered("m", 1000));
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aFloodThatFillsALargeWindowIsDrainedDespiteBackoff(Kind kind) {
+        ModelBridge bridge = new ModelBridge(kind, 400);
+        bridge.publish("a", numbered("bad", 1000));
+        bridge.publish("a", numbered("m", 20));
+
+        bridge.run(30 * SECOND);
+
+        assertThat(bridge.written).hasSize(20);
+        assertThat(bridge.deadLetters()).hasSize(1000);
     }
 
     @Test
@@ -127,14 +171,14 @@ class FailurePolicyTest {
     @Test
     void aBriefOutageWithAnAmbiguousResponseReordersNothing() {
         ModelBridge bridge = new ModelBridge(Kind.REQUESTS, 50);
-        bridge.mayBeOutage = true;
+        bridge.messageFailure = Failure.SERVER_ERROR;
         bridge.rejects =
                 message -> bridge.attempts <= 4 || ModelBridge.text(message).equals("bad");
         bridge.publish("a", numbered("m", 1));
         bridge.publish("a", List.of("bad"));
         bridge.publish("a", numbered("n", 2));
 
-        bridge.run(10 * SECOND);
+        bridge.run(90 * SECOND);
 
         assertThat(bridge.written).containsExactly("m0", "n0", "n1");
         assertThat(bridge.deadLetters()).containsExactly("bad");
@@ -183,7 +227,7 @@ class FailurePolicyTest {
             var normal = bridge.rejects;
             boolean hasOutages = random.nextBoolean();
             int badPercent = random.nextInt(60);
-            bridge.losesConnection = () -> random.nextInt(40) == 0;
+            bridge.isFailing = () -> random.nextInt(40) == 0;
             bridge.failsToStore = () -> random.nextInt(20) == 0;
             List<String> all = new ArrayList<>();
             for (int step = 0; step < 60; step++) {

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -43,8 +44,19 @@ final class ModelBridge {
         PIPELINE
     }
 
+    /** How a request fails. */
+    enum Failure {
+        REJECTION,
+        SERVER_ERROR,
+        DISCONNECT,
+        TIMEOUT,
+        UNAVAILABLE
+    }
+
     @MoreKeys(include = {CommonKeys.All.class, CommonKeys.Queue.class, CommonKeys.Outbound.class})
     interface Keys {}
+
+    private static final KeySchema SCHEMA = KeySchema.of(Keys.class);
 
     final ModelFeed feed;
     final ModelFeed store = new ModelFeed(1);
@@ -56,9 +68,14 @@ final class ModelBridge {
     /** Which messages the server rejects. */
     Predicate<Message> rejects = message -> text(message).startsWith("bad");
 
-    BooleanSupplier losesConnection = () -> false;
+    Failure messageFailure = Failure.REJECTION;
+
+    /** Whether a request fails whatever it contains. */
+    BooleanSupplier isFailing = () -> false;
+
+    Failure serverFailure = Failure.DISCONNECT;
     BooleanSupplier failsToStore = () -> false;
-    boolean mayBeOutage;
+
     long nanosPerMessage = 1000;
     int attempts;
     long now;
@@ -68,11 +85,12 @@ final class ModelBridge {
     private final Deque<Parcel> inFlight = new ArrayDeque<>();
     private boolean isWoken;
     private long number;
+    private long limitedUntil;
+    private long backoff = 100 * MILLI;
 
     ModelBridge(Kind kind, int window) {
         feed = new ModelFeed(window);
-        Table settings = KeySchema.of(Keys.class)
-                .read(Map.of("bridges.0.enable", true))
+        Table settings = SCHEMA.read(Map.of("bridges.0.enable", true))
                 .usable()
                 .tables("bridges")
                 .get(0);
@@ -86,7 +104,7 @@ final class ModelBridge {
         List<Route> routes = Stream.of("a", "b")
                 .map(filter -> new Route(filter, false, 0, false))
                 .toList();
-        outlet = new Outlet(site, routes, Duration.ofDays(7), () -> now);
+        outlet = new Outlet(site, routes, Duration.ofDays(7), () -> now, new SplittableRandom(1));
         link = kind == Kind.PIPELINE ? new Pipeline() : new Batches(kind == Kind.TRANSACTIONS);
     }
 
@@ -127,10 +145,14 @@ final class ModelBridge {
                 feed.offerTo(outlet::offer);
                 now += isWoken ? MILLI / 10 : 200 * MILLI;
             } catch (Exception e) {
+                boolean hasSuspect = outlet.linkFailed(link, e);
                 inFlight.clear();
                 Bridge.close(link, site);
                 outlet.rewind(false);
-                now += 200 * MILLI;
+                if (!hasSuspect) {
+                    backoff = outlet.takeAnswer() ? 200 * MILLI : Math.min(2 * backoff, 5 * SECOND);
+                }
+                now += hasSuspect ? MILLI : backoff;
             }
         }
     }
@@ -142,6 +164,9 @@ final class ModelBridge {
                 serve(List.of(parcel.message()), true);
                 parcel.delivered();
             } catch (RejectedException e) {
+                if (e.mayBeOutage()) {
+                    throw new IOException(e);
+                }
                 parcel.refused(e.getMessage());
             }
         }
@@ -151,15 +176,36 @@ final class ModelBridge {
         attempts++;
         long nanos = nanosPerMessage * batch.size();
         now += Math.min(nanos, TIMEOUT);
-        if (nanos > TIMEOUT || losesConnection.getAsBoolean()) {
+        if (nanos > TIMEOUT) {
             throw new IOException("no response");
         }
+        if (isFailing.getAsBoolean()) {
+            fail(serverFailure, "busy");
+        }
         if (batch.stream().anyMatch(rejects)) {
-            throw new RejectedException("no", mayBeOutage);
+            fail(messageFailure, "no");
         }
         if (isStored) {
             batch.forEach(message -> written.add(text(message)));
         }
+    }
+
+    private void fail(Failure failure, String reason) throws IOException {
+        now += failure == Failure.TIMEOUT ? TIMEOUT : 0;
+        switch (failure) {
+            case REJECTION, SERVER_ERROR -> throw new RejectedException(reason, failure == Failure.SERVER_ERROR);
+            case DISCONNECT, TIMEOUT -> throw new IOException("no response");
+            case UNAVAILABLE -> throw new UnavailableException(reason);
+        }
+    }
+
+    /** Fails all requests but one in each period. */
+    BooleanSupplier rateLimit(long periodNanos) {
+        return () -> {
+            boolean isLimited = now < limitedUntil;
+            limitedUntil = isLimited ? limitedUntil : now + periodNanos;
+            return isLimited;
+        };
     }
 
     private final class Batches extends BatchLink<Message> {

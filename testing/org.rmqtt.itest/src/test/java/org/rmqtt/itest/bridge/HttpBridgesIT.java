@@ -70,7 +70,7 @@ class HttpBridgesIT {
         server.createContext("/", exchange -> {
             try (exchange) {
                 String body = new String(exchange.getRequestBody().readAllBytes(), UTF_8);
-                int status = requests.incrementAndGet() == 1 ? 429 : body.contains("13") ? 500 : 204;
+                int status = requests.incrementAndGet() == 1 ? 429 : body.contains("13") ? 502 : 204;
                 if (status == 429) {
                     exchange.getResponseHeaders().set("Retry-After", "3600");
                 } else if (status == 204) {

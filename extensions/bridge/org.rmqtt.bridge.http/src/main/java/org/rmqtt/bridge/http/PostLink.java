@@ -27,6 +27,7 @@ import org.rmqtt.bridge.BatchLink;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.UnavailableException;
 import org.rmqtt.bridge.Words;
 
 /** Posts one batch at a time, in order. */
@@ -34,8 +35,10 @@ final class PostLink extends BatchLink<String> {
     private static final int MAX_BATCH_CHARS = 1 << 20;
     private static final int MAX_RESPONSE_BYTES = 4096;
 
-    /** These concern the credentials, the server's load or a proxy, and say nothing about a message. */
-    private static final Set<Integer> TRANSIENT = Set.of(401, 407, 408, 425, 429, 502, 503, 504);
+    /** These concern the credentials or a rate limit, and say nothing about a message. */
+    private static final Set<Integer> UNAVAILABLE = Set.of(401, 407, 425, 429);
+
+    private static final Set<Integer> TIMEOUTS = Set.of(408, 504);
 
     /** How some versions of InfluxDB 2 and 3 reject an empty batch, after they have checked the token and the bucket. */
     private static final Pattern NO_POINTS = Pattern.compile("requires points|write was empty");
@@ -146,7 +149,10 @@ final class PostLink extends BatchLink<String> {
                 + (pause.isZero() ? "" : ", Retry-After " + pause.toSeconds() + " s")
                 + (format.isInflux ? " " + new String(response.body(), UTF_8).strip() : "");
         int status = response.statusCode();
-        if (status < 400 || TRANSIENT.contains(status) || !pause.isZero()) {
+        if (status < 400 || UNAVAILABLE.contains(status) || !pause.isZero()) {
+            throw new UnavailableException(lastError);
+        }
+        if (TIMEOUTS.contains(status)) {
             throw new IOException(lastError);
         }
         isContentRejected = status == 400 || status == 422;

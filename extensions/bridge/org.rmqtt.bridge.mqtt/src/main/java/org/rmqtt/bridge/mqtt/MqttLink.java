@@ -174,6 +174,12 @@ final class MqttLink implements Link {
         return sending.send(parcel);
     }
 
+    /** Only this link can release the packet identifier of a message that it gives up. */
+    @Override
+    public boolean isolatesFailures() {
+        return true;
+    }
+
     @Override
     public void flush() {
         sending.flush();
@@ -203,6 +209,7 @@ final class MqttLink implements Link {
         notifications.publishLocally(false);
         if (loop != null) {
             Line ending = line;
+            sending.closing();
             sending.flush();
             CompletableFuture.supplyAsync(ending::finish, loop)
                     .thenCompose(done -> done)

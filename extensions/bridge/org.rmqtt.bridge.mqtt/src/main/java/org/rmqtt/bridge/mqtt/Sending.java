@@ -273,7 +273,7 @@ final class Sending {
             if (rules.get(parcel.route()).qos().apply(parcel.message().qos()) == QoS.EXACTLY_ONCE) {
                 qos2.doubt();
             }
-            throw new RejectedException("the server rejected it or disconnected " + STRIKES
+            throw new RejectedException("the server rejected it, timed out or disconnected " + STRIKES
                     + " times when it was the only message in flight");
         }
         out = out == null ? channel.alloc().buffer() : out;
@@ -361,6 +361,17 @@ final class Sending {
     synchronized void blame() {
         if (alone != null && !alone.isReleased && System.nanoTime() - aloneNanos < AT_ONCE_NANOS) {
             alone.strikes++;
+        }
+    }
+
+    /** The bridge closes the connection. Silence does not count against a QoS 2 message, because giving that up would risk a duplicate. */
+    synchronized void closing() {
+        // the timeout runs from the connect, which was a little earlier
+        if (alone != null
+                && alone.qos() == QoS.AT_LEAST_ONCE
+                && System.nanoTime() - aloneNanos >= site.timeout().toNanos() / 2) {
+            alone.strikes++;
+            alone = null;
         }
     }
 }

@@ -193,11 +193,12 @@ final class TwoWayRetained {
         long now = System.currentTimeMillis();
         lastNewMillis = site.inlet().isBusy() ? now : lastNewMillis;
         isSyncing &= now - lastNewMillis <= quietMillis && now - startMillis <= MAX_PHASE_MILLIS;
-        Feed.Queue queue = site.queue();
+        // a rejected message can wait for as long as its entry has no other
+        long pendingMillis = site.oldestPendingMillis();
         boolean isSettled = conflicts.advance(
                 now,
                 site.inlet().isBusy() ? Long.MAX_VALUE : quietMillis,
-                millis -> now - millis > QUEUE_LAG_MILLIS && (queue.messages() == 0 || queue.oldestMillis() > millis),
+                millis -> now - millis > QUEUE_LAG_MILLIS && pendingMillis > millis,
                 this::delete);
         if (!isSyncing && isSettled) {
             finish(now);

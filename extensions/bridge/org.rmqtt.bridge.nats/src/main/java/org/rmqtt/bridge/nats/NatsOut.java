@@ -25,6 +25,8 @@ import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.MissingDestinations;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.UnavailableException;
+import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.Placeholders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,8 @@ final class NatsOut extends NatsLink {
     private static final int LONGEST_SUBJECT = 3900;
 
     private static final int NOT_FOR_ACCOUNT = 10_039;
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final int SERVICE_UNAVAILABLE = 503;
 
     private record Entry(Placeholders subject, Boolean isStored, Labels labels) {}
 
@@ -199,7 +203,7 @@ final class NatsOut extends NatsLink {
             if (isTemplated(parcel)) {
                 missing.missed(String.valueOf(parcel.note()));
             }
-            its.fail(new IOException("no JetStream stream matches the subject " + parcel.note()));
+            its.fail(new UnavailableException("no JetStream stream matches the subject " + parcel.note()));
             return;
         }
         try {
@@ -211,7 +215,10 @@ final class NatsOut extends NatsLink {
             if (error == JetStreamError.MESSAGE || error == JetStreamError.STREAM && isTemplated(parcel)) {
                 parcel.refused(e.getErrorDescription());
             } else {
-                its.fail(e);
+                its.fail(
+                        e.getErrorCode() == SERVICE_UNAVAILABLE || e.getErrorCode() == TOO_MANY_REQUESTS
+                                ? new UnavailableException(Words.of(e))
+                                : e);
             }
         } catch (IOException | RuntimeException e) {
             // some subscriber has answered, and the stream is still to

@@ -28,4 +28,13 @@ enum PulsarError {
                 ? TOPIC
                 : OTHER;
     }
+
+    /** Whether a quota or a full buffer has caused an error. */
+    static boolean isLimit(Throwable failure) {
+        Throwable cause = PulsarLink.cause(failure);
+        return cause instanceof PulsarClientException.ProducerBlockedQuotaExceededException
+                || cause instanceof PulsarClientException.ProducerBlockedQuotaExceededError
+                || cause instanceof PulsarClientException.ProducerQueueIsFullError
+                || cause instanceof PulsarClientException.MemoryBufferIsFullError;
+    }
 }

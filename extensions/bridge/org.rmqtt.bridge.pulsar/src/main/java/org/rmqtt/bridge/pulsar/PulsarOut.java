@@ -25,6 +25,7 @@ import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.UnavailableException;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.Placeholders;
 
@@ -105,7 +106,7 @@ final class PulsarOut extends PulsarLink {
             throw PulsarError.ofCreation(e) == PulsarError.TOPIC
                             && !entry.topic.names().isEmpty()
                     ? new RejectedException(Words.of(e))
-                    : e;
+                    : new UnavailableException(Words.of(e));
         }
         producers.put(target, producer);
         return producer;
@@ -141,7 +142,7 @@ final class PulsarOut extends PulsarLink {
                 failed.add(producer);
                 parcel.refused(Words.of(failure));
             } else {
-                its.fail(failure);
+                its.fail(PulsarError.isLimit(failure) ? new UnavailableException(Words.of(failure)) : failure);
             }
         });
         return true;

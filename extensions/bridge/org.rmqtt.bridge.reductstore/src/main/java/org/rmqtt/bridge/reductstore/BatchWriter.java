@@ -14,6 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Parcel;
+import org.rmqtt.bridge.UnavailableException;
 
 /**
  * Writes batches to one entry. A record is known by its microsecond: it gets the one in which it was received, or the next
@@ -130,7 +131,10 @@ final class BatchWriter {
             }
         }
         if (failure != null) {
-            throw new IOException("server error: " + failure);
+            String reason = "server error: " + failure;
+            throw RecordError.of(failure) == RecordError.QUOTA
+                    ? new UnavailableException(reason)
+                    : new IOException(reason);
         }
         return displaced;
     }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -19,11 +20,15 @@ import org.rmqtt.bridge.Labels;
 import org.rmqtt.bridge.Link;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.UnavailableException;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.bridge.settings.ServerUrl;
 
 /** The connection to a server, which has its buckets made and is asked now and then whether it is there. */
 final class ReductLink implements Link {
+    /** These concern the token, the bucket or a rate limit, and say nothing about a record. */
+    private static final Set<Integer> UNAVAILABLE = Set.of(401, 403, 404, 429);
+
     private static final long ASK_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final int MOST_BODY_BYTES = 4096;
 
@@ -97,7 +102,9 @@ final class ReductLink implements Link {
             HttpResponse<byte[]> answer = call.get();
             if (answer.statusCode() != 200
                     && Arrays.stream(expected).noneMatch(status -> status == answer.statusCode())) {
-                throw new IOException(words(answer));
+                throw UNAVAILABLE.contains(answer.statusCode())
+                        ? new UnavailableException(words(answer))
+                        : new IOException(words(answer));
             }
             heardNanos = System.nanoTime();
             return answer;

@@ -25,11 +25,14 @@ enum Dialect {
     private static final DateTimeFormatter DATETIME =
             DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS").withZone(ZoneOffset.UTC);
 
-    /** The SQLSTATEs of a lost connection, a read-only server, a deadlock, a lack of resources, a lock timeout and a cancellation. */
-    private static final Pattern TRANSIENT_STATES = Pattern.compile("(08|25|28|40|53|57|58|70)...|55P03");
+    /** The SQLSTATEs of connection errors, deadlocks, exhausted resources, cancellations and system errors. */
+    private static final Pattern TRANSIENT_STATES = Pattern.compile("(08|25|40|53|57|58|70)...");
+
+    /** Those of a read-only server, invalid credentials, a full disk and a lock timeout. */
+    private static final Pattern UNAVAILABLE_STATES = Pattern.compile("25006|28...|53100|55P03");
 
     /** MariaDB's and MySQL's codes for a lock timeout and a read-only server, which have no SQLSTATE of their own. */
-    private static final Set<Integer> TRANSIENT_CODES = Set.of(1205, 1290, 1836);
+    private static final Set<Integer> UNAVAILABLE_CODES = Set.of(1205, 1290, 1836);
 
     /** MySQL closes an idle connection after the timeout and this time; the bridge pings more often. */
     private static final int IDLE_MARGIN_SECONDS = 10;
@@ -52,11 +55,16 @@ enum Dialect {
         return bridge.text("url").startsWith("jdbc:postgresql:") ? POSTGRESQL : MARIADB;
     }
 
-    /** Whether an error says nothing about the rows. Any other may be their fault or the table's, which the engine finds out. */
+    /** Whether an error says nothing about the rows or their number. */
+    static boolean isUnavailable(SQLException error) {
+        return UNAVAILABLE_STATES.matcher(String.valueOf(error.getSQLState())).matches()
+                || UNAVAILABLE_CODES.contains(error.getErrorCode());
+    }
+
+    /** Whether an error usually passes with a new connection or a smaller batch. Any other is a rejection. */
     static boolean isTransient(SQLException error) {
         return error.getSQLState() == null
-                || TRANSIENT_STATES.matcher(error.getSQLState()).matches()
-                || TRANSIENT_CODES.contains(error.getErrorCode());
+                || TRANSIENT_STATES.matcher(error.getSQLState()).matches();
     }
 
     /**

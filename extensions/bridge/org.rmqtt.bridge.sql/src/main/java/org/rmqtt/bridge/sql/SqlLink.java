@@ -23,6 +23,7 @@ import org.rmqtt.bridge.BatchLink;
 import org.rmqtt.bridge.Parcel;
 import org.rmqtt.bridge.RejectedException;
 import org.rmqtt.bridge.Site;
+import org.rmqtt.bridge.UnavailableException;
 import org.rmqtt.bridge.Words;
 import org.rmqtt.expression.Values;
 
@@ -144,7 +145,8 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     }
 
     @Override
-    protected void write(List<Item> batch) throws SQLException, InterruptedException, ExecutionException {
+    protected void write(List<Item> batch)
+            throws SQLException, UnavailableException, InterruptedException, ExecutionException {
         transaction(batch, true);
     }
 
@@ -154,12 +156,13 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
     }
 
     @Override
-    protected void trial(List<Item> batch) throws SQLException, InterruptedException, ExecutionException {
+    protected void trial(List<Item> batch)
+            throws SQLException, UnavailableException, InterruptedException, ExecutionException {
         transaction(batch, false);
     }
 
     private void transaction(List<Item> batch, boolean commits)
-            throws SQLException, InterruptedException, ExecutionException {
+            throws SQLException, UnavailableException, InterruptedException, ExecutionException {
         PositionLog position = position(site.sharedCluster());
         dialect.beginTransaction(connection, timeoutSeconds);
         position.lock(connection);
@@ -180,6 +183,9 @@ final class SqlLink extends BatchLink<SqlLink.Item> {
                 connection.rollback();
             }
         } catch (SQLException e) {
+            if (Dialect.isUnavailable(e)) {
+                throw new UnavailableException(Words.of(e));
+            }
             if (Dialect.isTransient(e)) {
                 throw e;
             }

@@ -1,0 +1,82 @@
+package org.rmqtt.bridge;
+
+import org.rmqtt.api.retry.FailurePolicy.Attempts;
+
+/**
+ * Decides for how long an ambiguous error is retried with the same messages, which preserves their order and the batch size. Only an error that persists
+ * starts the search for a bad message. Confined to the thread of the bridge.
+ */
+final class TransientErrors {
+    private static final int MIN_RETRIES = 4;
+    private static final int MAX_RETRIES = 16;
+
+    /** An error that has passed by itself is remembered for this many accepted messages. */
+    private static final int MEMORY = 1000;
+
+    /** While that error also has bad messages as its cause, one of this many attempts of a message gets retries. */
+    private static final int ATTEMPTS_PER_CHECK = 4;
+
+    /** More consecutive failures than this are an outage, in which the retries of a later message would reorder it. */
+    private static final int MAX_PASSING_FAILURES = 8;
+
+    /** Even then, one of this many gets retries, in case a bad message uses up a rate limit. Odd, because probes alternate. */
+    private static final int FAILURES_PER_CHECK = 63;
+
+    /** This attempt is always repeated, because a server that fails periodically may hit the same message in each round. */
+    private static final int CONFIRMING_ATTEMPT = 12;
+
+    private int maxRetries = MIN_RETRIES;
+    private int retries;
+    private String persistentError = "";
+    private String lastError = "";
+    private String passingError = "";
+    private int acceptedSincePassing;
+    private int consecutiveFailures;
+
+    /** Records an error of a message. Returns whether it has outlasted its retries, now or before. */
+    boolean persists(String error, Attempts message) {
+        lastError = error;
+        int minRetries = message.isBlamed() && message.failures() == CONFIRMING_ATTEMPT ? 1 : 0;
+        if (++retries <= (mayPass(error, message) ? maxRetries : minRetries)) {
+            return false;
+        }
+        persistentError = error;
+        retries = 0;
+        consecutiveFailures++;
+        return true;
+    }
+
+    private boolean mayPass(String error, Attempts message) {
+        return !error.equals(persistentError)
+                || (consecutiveFailures + 1) % FAILURES_PER_CHECK == 0
+                || (error.equals(passingError)
+                        && (consecutiveFailures < MAX_PASSING_FAILURES || message.isBlamed())
+                        && message.failures() % ATTEMPTS_PER_CHECK == 0);
+    }
+
+    void rejected() {
+        retries = 0;
+    }
+
+    /** The server has accepted a message, perhaps one that an ambiguous error had made a suspect. */
+    void accepted(boolean wasSuspect) {
+        if (retries > 0 || wasSuspect) {
+            passingError = lastError;
+            acceptedSincePassing = 0;
+        } else if (++acceptedSincePassing == MEMORY) {
+            passingError = "";
+        }
+        if (wasSuspect && !persistentError.isEmpty()) {
+            // the search began too early: a rate limit may have a longer period
+            persistentError = "";
+            maxRetries = Math.min(MAX_RETRIES, 2 * maxRetries);
+        }
+        retries = 0;
+        consecutiveFailures = 0;
+    }
+
+    /** The search has found a bad message. */
+    void suspectConfirmed() {
+        maxRetries = MIN_RETRIES;
+    }
+}
