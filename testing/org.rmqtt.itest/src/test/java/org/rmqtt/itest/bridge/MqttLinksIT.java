@@ -5,9 +5,13 @@ import static org.rmqtt.itest.bridge.Bridged.bridge;
 import static org.rmqtt.itest.bridge.Bridged.entry;
 
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -207,5 +211,53 @@ class MqttLinksIT {
     void aNewerRemoteValueReplacesALocalOneSoonAfterConnecting() throws Exception {
         near.set(OUT, bridge("race", at(far) + "; mqtt_ver = 'v5'; topics = ['race/# both 1']"));
         RetainedRace.newerRemoteChangesWin(near.port(), far.port(), "race/");
+    }
+
+    @Test
+    void aMessageThatIsNeverAcknowledgedStopsNothing() throws Exception {
+        try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Probe here = new Probe("p", near.port())) {
+            server.setSoTimeout(60_000);
+            near.set(
+                    OUT,
+                    bridge(
+                                    "silent",
+                                    "server = '127.0.0.1:" + server.getLocalPort()
+                                            + "'; mqtt_ver = 'v4'; timeout = '1s'")
+                            + entry("local.topic_filter = 's'; remote.qos = 1"));
+            near.await(OUT + "/silent", "name", "silent");
+            Bridged.await(near.api, "/subscriptions", answer -> answer.text().contains("/silent"));
+            here.publish("s", "bad");
+            int ignored = 0;
+            String last = "";
+            while (!last.equals("good") && ignored < 20) {
+                try (Socket socket = server.accept()) {
+                    last = lastPayload(socket);
+                }
+                // from its third attempt on, the bad message is sent alone
+                if (last.equals("bad") && ++ignored == 3) {
+                    here.publish("s", "good");
+                }
+            }
+            assertThat(last).isEqualTo("good");
+        } finally {
+            near.set(OUT, "");
+        }
+    }
+
+    /** Accepts a CONNECT and acknowledges nothing. Returns the last payload once the connection ends; packets must be short. */
+    private static String lastPayload(Socket socket) throws IOException {
+        socket.setSoTimeout(60_000);
+        InputStream in = socket.getInputStream();
+        String payload = "";
+        for (int type = in.read() >> 4; type > 0; type = in.read() >> 4) {
+            byte[] body = in.readNBytes(in.read());
+            if (type == 1) {
+                socket.getOutputStream().write(new byte[] {0x20, 2, 0, 0});
+            } else if (type == 3) {
+                payload = new String(body, StandardCharsets.ISO_8859_1).substring(4 + body[1]);
+            }
+        }
+        return payload;
     }
 }
