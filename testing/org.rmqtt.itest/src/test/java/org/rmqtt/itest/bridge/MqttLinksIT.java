@@ -61,6 +61,10 @@ class MqttLinksIT {
                             "{ addr = '127.0.0.1:%d', allow_anonymous = true, cert = %s, key = %s }"
                                     .formatted(PORTS.get(kind), files.get(0), files.get(1)));
         }
+        far.builder()
+                .plugin(
+                        "rmqtt-acl",
+                        "disconnect_if_pub_rejected = false\nrules = [['deny', 'all', 'publish', ['denied']], ['allow', 'all']]");
         far.start();
     }
 
@@ -211,6 +215,22 @@ class MqttLinksIT {
     void aNewerRemoteValueReplacesALocalOneSoonAfterConnecting() throws Exception {
         near.set(OUT, bridge("race", at(far) + "; mqtt_ver = 'v5'; topics = ['race/# both 1']"));
         RetainedRace.newerRemoteChangesWin(near.port(), far.port(), "race/");
+    }
+
+    @Test
+    void aRejectedMessageThatWaitsDoesNotDelayRetainedMessages() throws Exception {
+        String name = OUT + "/waiting";
+        near.set(OUT, bridge("waiting", at(far) + "; mqtt_ver = 'v5'; v5.clean_start = true; topics = ['waiting/# both 1', 'denied out 1']"));
+        near.await(name, "state", "connected");
+        try (Probe here = new Probe("p", near.port())) {
+            here.publish("denied", "x");
+        }
+        near.awaitError(name, "accepted no message");
+        near.order(name, "pause");
+        near.await(name, "state", "paused");
+        near.order(name, "resume");
+
+        RetainedRace.newerRemoteChangesWin(near.port(), far.port(), "waiting/");
     }
 
     @Test
