@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.cluster.PeerNetworkFactory;
 
 @Tag("long")
@@ -127,19 +127,24 @@ class ClusterTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {2, 3})
-    void aDeadLeaderIsReplacedWithoutAnElectionTimeout(long submitter) {
-        try (Cluster cluster = new Cluster(folder, 3)) {
+    @CsvSource({"2, 0", "2, 2", "3, 2"})
+    void aDeadLeaderIsReplacedWithoutAnElectionTimeout(long submitter, long lagging) {
+        try (Partition partition = new Partition();
+                Cluster cluster = new Cluster(folder, 3).withSteadyLeader()) {
             cluster.extra.put("leader__id", 1);
             Member leader = cluster.start(1);
-            cluster.extra.put("raft_election__tick", 10_000);
+            cluster.extra.put("raft_min__election__tick", 10_000);
+            cluster.extra.put("raft_max__election__tick", 20_000);
             cluster.start(2);
             cluster.start(3);
             cluster.awaitLogs();
             leader.commit("a");
             cluster.awaitEqual(1);
 
+            partition.isolate(lagging);
+            leader.commit("last");
             cluster.stop(leader.id);
+            partition.heal();
             submit(cluster.get(submitter), "b", 3, new AtomicInteger());
 
             until("it is applied", () -> cluster.get(submitter).state.texts().contains("b"));

@@ -38,6 +38,7 @@ import org.rmqtt.cluster.raft.health.HealthWatch;
 import org.rmqtt.cluster.raft.membership.Change;
 import org.rmqtt.cluster.raft.membership.Membership;
 import org.rmqtt.cluster.raft.server.Causes;
+import org.rmqtt.cluster.raft.server.EarlyElection;
 import org.rmqtt.cluster.raft.server.GroupFolder;
 import org.rmqtt.cluster.raft.server.RaftNode;
 import org.rmqtt.cluster.raft.server.RatisLoader;
@@ -551,6 +552,8 @@ public final class ClusterNode implements AutoCloseable {
                 question -> CompletableFuture.completedFuture(announcement(question)),
                 RestartTurn.SUBJECT,
                 question -> CompletableFuture.completedFuture(turn.answer()),
+                EarlyElection.SUBJECT,
+                question -> CompletableFuture.completedFuture(EarlyElection.answer(server())),
                 Submitter.SUBJECT,
                 question -> submitter.propose(question),
                 Submitter.RELAY,

@@ -5,9 +5,11 @@ import java.net.NoRouteToHostException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.util.Collection;
+import java.nio.ByteBuffer;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -15,6 +17,9 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.jspecify.annotations.Nullable;
+import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.cluster.raft.server.RaftNode.Peer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -23,13 +28,23 @@ import org.slf4j.LoggerFactory;
  * Starts an election at once when the leader's process has died, instead of after the election timeout. Thread-safe.
  *
  * <p>Such an election has no pre-vote and would depose a live leader. So two nodes must have failed to reach the leader on the node
- * port, and its Raft port must refuse connections. Only the follower with the lowest id stands, which avoids a split vote. If it does
- * not win, the timeout takes its course.
+ * port, and its Raft port must refuse connections. Only the voter that all others would vote for stands, which avoids a split vote. If it
+ * does not win, the timeout takes its course.
  */
-final class EarlyElection {
+public final class EarlyElection {
+    /** Asks a node for the term and index of its last log entry. */
+    public static final String SUBJECT = "raft.last-entry";
+
     private static final Logger LOG = LoggerFactory.getLogger(EarlyElection.class);
     private static final int CONNECT_MILLIS = 300;
     private static final int READ_MILLIS = 100;
+
+    private record Candidate(Peer peer, TermIndex lastEntry) {
+        /** Ratis votes by the log, and then by priority. */
+        static final Comparator<Candidate> RANK = Comparator.comparing(Candidate::lastEntry)
+                .thenComparingInt(candidate -> candidate.peer.priority())
+                .thenComparingLong(candidate -> -candidate.peer.nodeId());
+    }
 
     private final RaftNode node;
     private final RaftServer server;
@@ -40,28 +55,35 @@ final class EarlyElection {
         this.server = server;
     }
 
+    /** Answers {@link #SUBJECT}, with no bytes if the node has no log. */
+    public static byte[] answer(@Nullable RaftNode node) {
+        TermIndex last = node == null || !node.isAlive() ? null : node.lastEntry();
+        return last == null
+                ? new byte[0]
+                : ByteBuffer.allocate(2 * Long.BYTES)
+                        .putLong(last.getTerm())
+                        .putLong(last.getIndex())
+                        .array();
+    }
+
     /** Neither this node nor another one has reached the leader of a term. */
-    void suspect(long leader, long term) {
-        Collection<Peer> members = node.members();
-        Optional<Peer> candidate = members.stream()
-                .filter(peer -> peer.voting() && peer.nodeId() != leader)
-                .min(Comparator.comparingLong(Peer::nodeId));
+    void suspect(long leader, long term, PeerNetwork network) {
         Optional<Peer> suspect =
-                members.stream().filter(peer -> peer.nodeId() == leader).findAny();
+                node.members().stream().filter(peer -> peer.nodeId() == leader).findAny();
         // a lease relies on no election within the timeout
         if (node.settings().raft().leaseReads()
                 || suspect.isEmpty()
-                || candidate.isEmpty()
-                || !candidate.equals(node.own())
+                || node.own().filter(Peer::voting).isEmpty()
                 || !isChecking.compareAndSet(false, true)) {
             return;
         }
-        Background.start("rmqtt-raft-early-election", () -> check(suspect.get(), term));
+        Background.start("rmqtt-raft-early-election", () -> check(suspect.get(), term, network));
     }
 
-    private void check(Peer leader, long term) {
+    private void check(Peer leader, long term, PeerNetwork network) {
         try {
             if (refusesConnections(leader.currentAddress())
+                    && isBestCandidate(leader, network)
                     && node.leader() == leader.nodeId()
                     && node.term() == term) {
                 LOG.info("The leader, node {}, refuses connections; starting an election", leader.nodeId());
@@ -72,6 +94,33 @@ final class EarlyElection {
         } finally {
             isChecking.set(false);
         }
+    }
+
+    /** The leader may have replicated its last entries to only some followers. */
+    private boolean isBestCandidate(Peer leader, PeerNetwork network) {
+        List<CompletableFuture<Candidate>> candidates = node.members().stream()
+                .filter(peer -> peer.voting() && peer.nodeId() != leader.nodeId())
+                .map(peer -> lastEntryOf(peer, network).thenApply(last -> new Candidate(peer, last)))
+                .toList();
+        return candidates.stream()
+                .map(CompletableFuture::join)
+                .max(Candidate.RANK)
+                .filter(best -> best.peer.nodeId() == node.settings().nodeId())
+                .isPresent();
+    }
+
+    /** A node that cannot tell counts as equal: in earlier releases, the lowest id always stands. */
+    private CompletableFuture<TermIndex> lastEntryOf(Peer peer, PeerNetwork network) {
+        TermIndex own = node.lastEntry();
+        if (peer.nodeId() == node.settings().nodeId()) {
+            return CompletableFuture.completedFuture(own);
+        }
+        return network.ask(peer.nodeId(), SUBJECT, new byte[0])
+                .thenApply(ByteBuffer::wrap)
+                .thenApply(
+                        answer -> answer.hasRemaining() ? TermIndex.valueOf(answer.getLong(), answer.getLong()) : own)
+                .exceptionally(failure -> own)
+                .toCompletableFuture();
     }
 
     /** A proxy in front of a dead server accepts the connection, and closes it. */

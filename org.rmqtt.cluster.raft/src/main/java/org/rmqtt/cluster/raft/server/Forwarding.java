@@ -214,9 +214,10 @@ final class Forwarding {
         EarlyElection election = node.earlyElection();
         long leads = leader;
         long inTerm = term;
-        return network.ask(way, Submitter.RELAY, question(new byte[0])).whenComplete((answer, failure) -> {
+        PeerNetwork peers = network;
+        return peers.ask(way, Submitter.RELAY, question(new byte[0])).whenComplete((answer, failure) -> {
             if (failure == null && answer.length == 0) {
-                election.suspect(leads, inTerm);
+                election.suspect(leads, inTerm, peers);
             }
         });
     }
@@ -246,7 +247,7 @@ final class Forwarding {
                         : now.ask(leads, Greeting.SUBJECT, new byte[0]))
                 .exceptionally(failure -> {
                     LOG.debug("Node {} did not respond to a forwarded request: {}", leads, failure.toString());
-                    current.earlyElection().suspect(leads, itsTerm);
+                    current.earlyElection().suspect(leads, itsTerm, now);
                     return NO_WAY;
                 });
     }
