@@ -337,6 +337,9 @@ final class Outlet {
                     transientErrors.suspectConfirmed();
                 }
                 deadLetter(parcel, Stage.HELD, rejection);
+            } else if (!parcel.load.isQueued()) {
+                // a sample is tried once
+                parcel.load.settle(parcel);
             }
         }
     }

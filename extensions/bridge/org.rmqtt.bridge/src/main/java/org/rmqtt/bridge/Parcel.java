@@ -203,4 +203,9 @@ public final class Parcel {
     public void refused(String why) {
         load.outlet().rejected(this, why, false);
     }
+
+    /** Whether the bridge is done with the message, and will not send it again. */
+    public boolean isSettled() {
+        return stage == Stage.SETTLED;
+    }
 }

@@ -5,13 +5,9 @@ import static org.rmqtt.itest.bridge.Bridged.bridge;
 import static org.rmqtt.itest.bridge.Bridged.entry;
 
 import io.netty.pkitesting.X509Bundle;
-import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -220,7 +216,12 @@ class MqttLinksIT {
     @Test
     void aRejectedMessageThatWaitsDoesNotDelayRetainedMessages() throws Exception {
         String name = OUT + "/waiting";
-        near.set(OUT, bridge("waiting", at(far) + "; mqtt_ver = 'v5'; v5.clean_start = true; topics = ['waiting/# both 1', 'denied out 1']"));
+        near.set(
+                OUT,
+                bridge(
+                        "waiting",
+                        at(far)
+                                + "; mqtt_ver = 'v5'; v5.clean_start = true; topics = ['waiting/# both 1', 'denied out 1']"));
         near.await(name, "state", "connected");
         try (Probe here = new Probe("p", near.port())) {
             here.publish("denied", "x");
@@ -233,51 +234,37 @@ class MqttLinksIT {
         RetainedRace.newerRemoteChangesWin(near.port(), far.port(), "waiting/");
     }
 
-    @Test
-    void aMessageThatIsNeverAcknowledgedStopsNothing() throws Exception {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aMessageThatIsNeverAcknowledgedStopsNothing(int qos) throws Exception {
+        String name = "silent" + qos;
         try (ServerSocket server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                SelectiveServer peer = new SelectiveServer(server, "bad");
                 Probe here = new Probe("p", near.port())) {
-            server.setSoTimeout(60_000);
             near.set(
                     OUT,
-                    bridge(
-                                    "silent",
-                                    "server = '127.0.0.1:" + server.getLocalPort()
-                                            + "'; mqtt_ver = 'v4'; timeout = '1s'")
-                            + entry("local.topic_filter = 's'; remote.qos = 1"));
-            near.await(OUT + "/silent", "name", "silent");
-            Bridged.await(near.api, "/subscriptions", answer -> answer.text().contains("/silent"));
-            here.publish("s", "bad");
-            int ignored = 0;
-            String last = "";
-            while (!last.equals("good") && ignored < 20) {
-                try (Socket socket = server.accept()) {
-                    last = lastPayload(socket);
-                }
-                // from its third attempt on, the bad message is sent alone
-                if (last.equals("bad") && ++ignored == 3) {
-                    here.publish("s", "good");
-                }
+                    bridge(name, "server = '127.0.0.1:" + server.getLocalPort() + "'; mqtt_ver = 'v4'; timeout = '1s'")
+                            + entry("local.topic_filter = '" + name + "'; remote.qos = " + qos));
+            near.await(OUT + "/" + name, "name", name);
+            Bridged.await(near.api, "/subscriptions", answer -> answer.text().contains("/" + name));
+            here.publish(name, "first");
+            here.publish(name, "bad");
+
+            // from its third attempt on, the bad message is sent alone
+            peer.serveUntil(() -> peer.ignoredIds.size() == 3);
+            here.publish(name, "good");
+            peer.serveUntil(() -> peer.accepted.contains("good"));
+            int attempts = peer.ignoredIds.size();
+            peer.serveUntil(() -> peer.ignoredIds.size() > attempts);
+
+            if (qos == 2) {
+                assertThat(peer.ignoredIds)
+                        .as("a new identifier would risk a duplicate")
+                        .containsOnly(peer.ignoredIds.get(0));
             }
-            assertThat(last).isEqualTo("good");
+
         } finally {
             near.set(OUT, "");
         }
-    }
-
-    /** Accepts a CONNECT and acknowledges nothing. Returns the last payload once the connection ends; packets must be short. */
-    private static String lastPayload(Socket socket) throws IOException {
-        socket.setSoTimeout(60_000);
-        InputStream in = socket.getInputStream();
-        String payload = "";
-        for (int type = in.read() >> 4; type > 0; type = in.read() >> 4) {
-            byte[] body = in.readNBytes(in.read());
-            if (type == 1) {
-                socket.getOutputStream().write(new byte[] {0x20, 2, 0, 0});
-            } else if (type == 3) {
-                payload = new String(body, StandardCharsets.ISO_8859_1).substring(4 + body[1]);
-            }
-        }
-        return payload;
     }
 }

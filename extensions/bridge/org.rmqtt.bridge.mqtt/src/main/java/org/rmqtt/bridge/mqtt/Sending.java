@@ -67,6 +67,11 @@ final class Sending {
         QoS qos() {
             return packetId <= EXACT_IDS ? QoS.EXACTLY_ONCE : QoS.AT_LEAST_ONCE;
         }
+
+        /** Whether the server may treat another message with this identifier as a duplicate. */
+        boolean mayBeOpen() {
+            return isKnown && qos() == QoS.EXACTLY_ONCE;
+        }
     }
 
     private final Site site;
@@ -141,6 +146,17 @@ final class Sending {
             mayHaveLeftovers = false;
         }
         flights.values().removeIf(flight -> flight.qos().value() > mostQos.value() && !flight.isReleased);
+        releaseAbandoned();
+    }
+
+    /** Ends the QoS 2 exchanges of messages that have become dead letters. The PUBCOMP frees the identifier. */
+    private void releaseAbandoned() {
+        flights.values().removeIf(flight -> flight.parcel.isSettled() && !flight.mayBeOpen());
+        for (Flight flight : flights.values()) {
+            if (flight.parcel.isSettled()) {
+                channel.writeAndFlush(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
+            }
+        }
     }
 
     /** A new message under an identifier that is still open there would be taken for a repeat, and lost. */
@@ -172,7 +188,7 @@ final class Sending {
         // one more disconnect confirms an earlier rejection
         boolean wasRejected = flight == null && parcel.note() instanceof Flight earlier && earlier.strikes >= STRIKES;
         boolean goesAlone = wasRejected || flight != null && flight.tries >= TRIES_IN_COMPANY;
-        if (!hasRoom(qos, goesAlone)) {
+        if (!hasRoom(qos, goesAlone) || (flight == null && qos == QoS.EXACTLY_ONCE && !hasFreeExactId())) {
             isWaitedFor = true;
             return false;
         }
@@ -204,7 +220,12 @@ final class Sending {
         try {
             write(parcel, flight, topic, qos.value() << 1 | (retain ? 1 : 0));
         } catch (IllegalArgumentException e) {
-            flights.remove(flight == null ? 0 : flight.packetId);
+            if (flight != null && flight.mayBeOpen()) {
+                // a retry needs the same identifier, or it could be a duplicate
+                flight.strikes = Math.min(flight.strikes, STRIKES - 1);
+            } else if (flight != null) {
+                flights.remove(flight.packetId);
+            }
             throw e;
         }
         if (message.retain()) {
@@ -249,6 +270,21 @@ final class Sending {
                                 && from.remoteAddress().startsWith(host)
                                 && from.clientId().contains(":egress:");
         return goesBack && !site.settings().flag("forward_bridged");
+    }
+
+    /** Rejects the message if waiting would not help, because earlier rejected messages hold all identifiers. */
+    private boolean hasFreeExactId() {
+        for (int i = 0; i < EXACT_IDS; i++) {
+            if (!flights.containsKey((lastExactId + i) % EXACT_IDS + 1)) {
+                return true;
+            }
+        }
+        if (openExact == 0) {
+            releaseAbandoned();
+            throw new RejectedException(
+                    "the server has not acknowledged " + EXACT_IDS + " earlier QoS 2 messages", true);
+        }
+        return false;
     }
 
     private int freeId(QoS qos) {
@@ -314,6 +350,8 @@ final class Sending {
             if (type == MqttMessageType.PUBCOMP && leftovers > 0) {
                 mayHaveLeftovers = --leftovers > 0;
             }
+        } else if (flight.parcel.isSettled()) {
+            flights.remove(flight.packetId);
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
             refused(flight, code, Packets.words(code, answer.properties()));
         } else if (type == MqttMessageType.PUBREC) {
@@ -364,11 +402,11 @@ final class Sending {
         }
     }
 
-    /** The bridge closes the connection. Silence does not count against a QoS 2 message, because giving that up would risk a duplicate. */
+    /** The bridge closes the connection. After a timeout, that counts against the only message in flight. */
     synchronized void closing() {
         // the timeout runs from the connect, which was a little earlier
         if (alone != null
-                && alone.qos() == QoS.AT_LEAST_ONCE
+                && !alone.isReleased
                 && System.nanoTime() - aloneNanos >= site.timeout().toNanos() / 2) {
             alone.strikes++;
             alone = null;
