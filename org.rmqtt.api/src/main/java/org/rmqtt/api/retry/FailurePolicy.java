@@ -6,8 +6,11 @@ import java.util.random.RandomGenerator;
  * Decides when a failed message is retried, which receiver may get it, and when it becomes a dead letter. One instance serves one destination: a work
  * queue, or an entry of a bridge.
  *
- * <p>A failure counts against a message only if a message that was sent after it has succeeded. It does not count if another message of the same
- * streak of failures succeeds later, which shows an outage. Once a failure has counted, the next ones count until other messages fail too.
+ * <p>While receivers are <em>reliable</em>, a failure counts against a message if a message that was sent after it has succeeded, unless another
+ * message of the same streak of failures succeeds later, which shows an outage. Its next failures count as long as no other message is in doubt.
+ *
+ * <p>A message that succeeds despite such evidence shows that receivers are <em>unreliable</em>. Until they have worked for a while, only <em>strikes</em> count then: failures
+ * at a receiver that has succeeded since the message's last strike. An outage causes at most one, and a broken receiver none.
  *
  * <p>The policy has no clock and does no I/O. Times are in any one unit. Not thread-safe.
  */
@@ -18,6 +21,14 @@ public final class FailurePolicy {
     /** One failure may be a bad message. This many in a row suggest an outage. */
     private static final int OUTAGE_FAILURES = 2;
 
+    /** So many times the limit of failures, in strikes, make a dead letter however unreliable the receivers are. */
+    private static final long STRIKE_FACTOR = 3;
+
+    /** Each strike of a message that then succeeds, as under a rate limit, raises that number by this much. */
+    private static final long MARGIN_FACTOR = 4;
+
+    private static final long MAX_MARGIN = 64;
+
     /** What follows from a failure. */
     public enum Verdict {
         RETRY,
@@ -26,8 +37,8 @@ public final class FailurePolicy {
 
     /** The failures between two successes. */
     private static final class Streak {
-        /** How many messages have failed without evidence against them. */
-        int unexplained;
+        /** A message without evidence against it was sent, so this may be an outage. */
+        boolean isInDoubt;
 
         /** One of its messages has succeeded since. */
         boolean wasOutage;
@@ -45,6 +56,8 @@ public final class FailurePolicy {
 
         private int failures;
         private int counted;
+        private int strikes;
+        private long successesAtStrike;
         private int backoffExponent;
         private long retryAt;
 
@@ -61,7 +74,7 @@ public final class FailurePolicy {
             return counted > 0;
         }
 
-        /** The earliest time of the next attempt. Valid after a failure. */
+        /** The earliest time of the next attempt. Valid after a failed or inconclusive attempt. */
         public long retryAt() {
             return retryAt;
         }
@@ -70,6 +83,10 @@ public final class FailurePolicy {
     /** The history of one consumer or server. */
     public static final class Receiver {
         private boolean isWorking;
+        private boolean hasFailed;
+        /** The number of its last success among those of all receivers; 0 for none. */
+        private long lastSuccess;
+
         private int failures;
         private int probes;
         private long readyAt;
@@ -80,6 +97,16 @@ public final class FailurePolicy {
         /** Its consecutive failures that count against no message. */
         public int failures() {
             return failures;
+        }
+
+        /** Whether it has ever accepted a message. */
+        public boolean hasSucceeded() {
+            return lastSuccess > 0;
+        }
+
+        /** Whether it has ever failed. */
+        public boolean hasFailed() {
+            return hasFailed;
         }
 
         /** Whether it has used up its {@linkplain #RETRY_BUDGET retry budget}. */
@@ -94,6 +121,7 @@ public final class FailurePolicy {
     }
 
     private final RandomGenerator random;
+    private final long memory;
     private long minBackoff;
     private long maxBackoff;
     private Streak streak = new Streak();
@@ -102,11 +130,27 @@ public final class FailurePolicy {
     /** The highest sequence number of a successful attempt. */
     private long succeededSequence;
 
+    private long successes;
     private int workingReceivers;
+    /** Whether, and when last, a message has succeeded after a failure. */
+    private boolean hasRecovered;
 
-    /** The backoff doubles from its minimum to its maximum, with jitter. */
-    public FailurePolicy(long minBackoff, long maxBackoff, RandomGenerator random) {
+    private long recoveredAt;
+    private boolean isUnreliable;
+    private long unreliableUntil;
+    /** The further strikes that a dead letter needs. */
+    private long margin;
+
+    private long marginUntil;
+
+    /**
+     * The backoff doubles from its minimum to its maximum, with jitter.
+     *
+     * @param memory for how long receivers count as unreliable after the last sign of that
+     */
+    public FailurePolicy(long minBackoff, long maxBackoff, long memory, RandomGenerator random) {
         this.random = random;
+        this.memory = memory;
         setBackoff(minBackoff, maxBackoff);
     }
 
@@ -127,19 +171,51 @@ public final class FailurePolicy {
     /** A message is being sent. An attempt that the receiver never gets to needs no further call. */
     public void started(Attempts message, Receiver receiver, long now) {
         message.sequence = ++sequence;
+        streak.isInDoubt |= !isAccused(message);
         receiver.probes = receiver.isDown() ? receiver.probes + 1 : 0;
         pause(receiver, now);
     }
 
     /** The receiver has accepted a message. */
-    public void succeeded(Attempts message, Receiver receiver) {
+    public void succeeded(Attempts message, Receiver receiver, long now) {
+        // only a success ends this, or it could end during an outage
+        isUnreliable &= now - unreliableUntil < 0;
+        if (isAccused(message) && message.strikes > 0) {
+            unreliable(now);
+            raiseMargin(message.strikes, now);
+        }
+        receiver.lastSuccess = ++successes;
         succeededSequence = Math.max(succeededSequence, message.sequence);
         if (message.failures > 0) {
             message.streak.wasOutage = true;
+            hasRecovered = true;
+            recoveredAt = now;
         }
         streak = new Streak();
         receiver.failures = 0;
         setWorking(receiver, true);
+    }
+
+    /** A receiver has failed on a good message in a way that was not reported as a failure. */
+    public void unreliable(long now) {
+        isUnreliable = true;
+        unreliableUntil = now + memory;
+    }
+
+    private void raiseMargin(int strikes, long now) {
+        long wanted = Math.min(MAX_MARGIN, MARGIN_FACTOR * strikes);
+        if (wanted >= margin(now)) {
+            margin = wanted;
+            marginUntil = now + memory;
+        }
+    }
+
+    private long margin(long now) {
+        return now - marginUntil < 0 ? margin : 0;
+    }
+
+    private boolean isAccused(Attempts message) {
+        return message.isBlamed() || hasEvidenceAgainst(message);
     }
 
     /** Whether another message has succeeded since this one last failed, and that failure is not explained by an outage. */
@@ -153,25 +229,56 @@ public final class FailurePolicy {
      * @param maxFailures how many failures make a dead letter; 1 needs no evidence
      */
     public Verdict failed(Attempts message, Receiver receiver, int maxFailures, long now) {
+        boolean isStrike =
+                receiver.lastSuccess > message.successesAtStrike && (receiver.isWorking || isAccused(message));
+        if (isStrike) {
+            message.successesAtStrike = successes;
+            message.strikes++;
+        }
         boolean hasEvidence = hasEvidenceAgainst(message);
-        boolean failsAlone = message.isBlamed() && !message.streak.wasOutage && streak.unexplained < OUTAGE_FAILURES;
+        boolean failsAlone = message.isBlamed() && !message.streak.wasOutage && !streak.isInDoubt;
         boolean counts = maxFailures <= 1 || ((hasEvidence || failsAlone) && !receiver.isDown());
         if (counts) {
             // the first evidence also confirms the failure before it
             message.counted += message.isBlamed() ? 1 : 2;
         } else {
-            streak.unexplained += message.streak == streak ? 0 : 1;
+            streak.isInDoubt |= !message.isBlamed();
             receiver.failures++;
             setWorking(receiver, receiver.isWorking && receiver.failures < OUTAGE_FAILURES);
             pause(receiver, now);
         }
-        message.backoffExponent = hasEvidence || message.failures == 0 ? 0 : message.backoffExponent + 1;
+        message.backoffExponent = isStrike || message.failures == 0 ? 0 : message.backoffExponent + 1;
         message.retryAt = now + backoff(message.backoffExponent);
         if (message.failures++ == 0 || succeededSequence > message.failedSequence) {
             message.failedSequence = message.sequence;
         }
         message.streak = streak;
-        return counts && message.counted >= maxFailures ? Verdict.DEAD_LETTER : Verdict.RETRY;
+        boolean isDeadLetter = maxFailures <= 1
+                || message.strikes >= STRIKE_FACTOR * maxFailures + margin(now)
+                || (counts
+                        && !isUnreliable
+                        && (message.strikes + 1 >= maxFailures || !mayRelapse(now))
+                        && confirms(receiver, message, maxFailures));
+        receiver.hasFailed = true;
+        return isDeadLetter ? Verdict.DEAD_LETTER : Verdict.RETRY;
+    }
+
+    /** A rate limit is a series of short outages. */
+    private boolean mayRelapse(long now) {
+        return hasRecovered && now - recoveredAt < memory;
+    }
+
+    /** If a message crashes each consumer, only new ones are left to confirm it. They may be broken, so they must outweigh all other failures. */
+    private static boolean confirms(Receiver receiver, Attempts message, int maxFailures) {
+        int surplus = message.counted - maxFailures;
+        return receiver.hasSucceeded()
+                ? surplus >= 0
+                : !receiver.hasFailed && message.strikes > 0 && surplus >= message.failures - message.counted;
+    }
+
+    /** An attempt has ended, and the receiver may not have tried the message. Only a message that has failed before gets a backoff. */
+    public void inconclusive(Attempts message, long now) {
+        message.retryAt = now + (message.failures == 0 ? 0 : backoff(++message.backoffExponent));
     }
 
     /** A receiver has left or is unresponsive. No message waits for it until it succeeds again. */

@@ -20,6 +20,7 @@ import org.rmqtt.bridge.Parcel.Stage;
  */
 final class Suspects {
     private static final long MIN_BACKOFF_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+    private static final long MEMORY_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_REJECTIONS = 2;
 
     /** Enough that a server which fails at random is very unlikely to single out a good message. */
@@ -71,7 +72,7 @@ final class Suspects {
     Suspects(long evidenceLifetimeNanos, Deque<Parcel> unsent, RandomGenerator random) {
         this.evidenceLifetimeNanos = evidenceLifetimeNanos;
         this.unsent = unsent;
-        this.policy = new FailurePolicy(MIN_BACKOFF_NANOS, MIN_BACKOFF_NANOS, random);
+        this.policy = new FailurePolicy(MIN_BACKOFF_NANOS, MIN_BACKOFF_NANOS, MEMORY_NANOS, random);
     }
 
     void setMaxBackoff(long nanos) {
@@ -123,7 +124,7 @@ final class Suspects {
 
     /** Takes a message that is next to be sent, and returns true, if it has to wait behind suspects. */
     boolean holds(Parcel parcel) {
-        if (parcel == probe || isEmpty() || (!parcel.isAmbiguous && policy.hasEvidenceAgainst(parcel.attempts))) {
+        if (parcel == probe || isEmpty()) {
             return false;
         }
         if (hasSample()) {
@@ -145,7 +146,7 @@ final class Suspects {
         } else if (parcel == probe && (!parcel.load.isQueued() || !hasBudget())) {
             skipTo(parcel.position, now);
         }
-        policy.succeeded(parcel.attempts, server);
+        policy.succeeded(parcel.attempts, server, now);
         acceptedPosition = Math.max(acceptedPosition, parcel.position);
         hasNewEvidence = true;
         probe = parcel == probe ? null : probe;
@@ -165,7 +166,7 @@ final class Suspects {
         if (rejected.first().isAmbiguous) {
             FailurePolicy.Attempts other = new FailurePolicy.Attempts();
             policy.started(other, server, now);
-            policy.succeeded(other, server);
+            policy.succeeded(other, server, now);
         }
         hasNewEvidence = true;
         return true;

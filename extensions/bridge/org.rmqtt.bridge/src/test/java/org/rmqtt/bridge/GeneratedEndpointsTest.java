@@ -1,6 +1,7 @@
 package org.rmqtt.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
 import static org.rmqtt.bridge.ModelBridge.MILLI;
 import static org.rmqtt.bridge.ModelBridge.SECOND;
 
@@ -10,8 +11,10 @@ import java.util.SplittableRandom;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.rmqtt.bridge.ModelBridge.Failure;
 import org.rmqtt.bridge.ModelBridge.Kind;
+import org.rmqtt.test.support.Seeds;
 
 /** Each kind of link against generated endpoints, in simulated time. */
 class GeneratedEndpointsTest {
@@ -26,10 +29,11 @@ class GeneratedEndpointsTest {
 
     @Test
     void goodMessagesArriveAndBadOnesBecomeDeadLetters() {
-        long first = Long.getLong("rmqtt.seed", 1);
-        for (long seed = first; seed < first + Integer.getInteger("rmqtt.policy.cases", 100); seed++) {
-            new Case(seed).run();
+        List<Executable> cases = new ArrayList<>();
+        for (long seed : Seeds.rounds("rmqtt.policy.cases", 100)) {
+            cases.add(() -> new Case(seed).run());
         }
+        assertAll(cases);
     }
 
     private static final class Case {

@@ -21,6 +21,7 @@ final class Dispatcher {
 
     private static final int MAX_LOOKAHEAD = 4096;
     private static final long MAX_BACKOFF_TICKS = 30 * Ticks.PER_SECOND;
+    private static final long MEMORY_TICKS = 60 * Ticks.PER_SECOND;
 
     /** A consumer that could not receive a message is tried again after this time, since rules change. */
     private static final long EXCLUSION_TICKS = 30 * Ticks.PER_SECOND;
@@ -32,7 +33,6 @@ final class Dispatcher {
     private final Jobs jobs;
     private final FailurePolicy policy;
     private final JobSelector selector;
-    private final ConsumerEvidence evidence;
     private final BlockedKeys blockedKeys;
     private final Set<Worker> workers = new LinkedHashSet<>();
 
@@ -78,9 +78,8 @@ final class Dispatcher {
         this.deadLetters = deadLetters;
         this.jobs = new Jobs(definition, ticks);
         long retryDelay = Ticks.of(definition.retryDelay());
-        this.policy = new FailurePolicy(retryDelay, Math.max(retryDelay, MAX_BACKOFF_TICKS), random);
+        this.policy = new FailurePolicy(retryDelay, Math.max(retryDelay, MAX_BACKOFF_TICKS), MEMORY_TICKS, random);
         this.selector = new JobSelector(jobs, workers, policy, ticks, Ticks.of(definition.ackTimeout()));
-        this.evidence = new ConsumerEvidence(definition.maxDeliveries(), ticks);
         this.blockedKeys = new BlockedKeys(definition, jobs, ticks);
     }
 
@@ -193,16 +192,23 @@ final class Dispatcher {
         boolean wasTried =
                 progress == Progress.TRIED || (progress == Progress.SENT && worker.lastIgnored == job.attempts);
         worker.lastIgnored = wasTried ? job.attempts : null;
-        if (!wasTried) {
-            job.deliveries -= progress == Progress.UNSENT ? 1 : 0;
+        if (progress == Progress.UNSENT || job.isProcessed) {
+            job.deliveries--;
             putBack(job);
+        } else if (!wasTried) {
+            policy.inconclusive(job.attempts, ticks.now());
+            retryAfterTimeout(job);
         } else if (survivesFailure(job, worker, "not acknowledged within ack_timeout")) {
-            // the timeout is part of the backoff
-            jobs.retry(job, Math.max(ticks.now(), job.attempts.retryAt() - Ticks.of(definition.ackTimeout())));
+            retryAfterTimeout(job);
         }
         worker.isUnresponsive = true;
         policy.unavailable(worker.health);
         offer(worker);
+    }
+
+    /** The timeout is part of the backoff. */
+    private void retryAfterTimeout(Job job) {
+        jobs.retry(job, Math.max(ticks.now(), job.attempts.retryAt() - Ticks.of(definition.ackTimeout())));
     }
 
     /** The link to the consumer's node is lost, which says nothing about the message. */
@@ -234,11 +240,13 @@ final class Dispatcher {
     private void succeeded(Job job, Worker worker) {
         job.isProcessed = true;
         worker.answered();
-        evidence.succeeded(job, worker);
+        if (job.hasEndedNewConnection) {
+            policy.unreliable(ticks.now());
+        }
         lookahead = 0;
         blockedKeys.reset();
 
-        policy.succeeded(job.attempts, worker.health);
+        policy.succeeded(job.attempts, worker.health, ticks.now());
         if (worker.hasLeft) {
             policy.unavailable(worker.health);
         }
@@ -313,8 +321,8 @@ final class Dispatcher {
         job.firstFailureTick = job.attempts.failures() == 0 ? ticks.now() : job.firstFailureTick;
         if (job.isProcessed) {
             acknowledge(job);
-        } else if (evidence.failed(
-                job, worker, policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now()))) {
+        } else if (policy.failed(job.attempts, worker.health, definition.maxDeliveries(), ticks.now())
+                == FailurePolicy.Verdict.DEAD_LETTER) {
             giveUp(job, reason);
         } else if (blockedKeys.givesUp(job)) {
             giveUp(job, reason + ", and blocked the queue for blocked_timeout");

@@ -36,11 +36,6 @@ final class Job {
 
     long firstFailureTick;
 
-    /** See {@link ConsumerEvidence}. */
-    int strikes;
-
-    long successesAtStrike;
-
     /** Whether it was the first message of a connection that ended without an acknowledgement. */
     boolean hasEndedNewConnection;
 

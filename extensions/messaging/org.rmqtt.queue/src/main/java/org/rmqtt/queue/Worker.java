@@ -34,10 +34,6 @@ final class Worker {
     long activeBytes;
     boolean hasSuspect;
 
-    /** The number of its last positive PUBACK among those of the queue; 0 for none. */
-    long lastSuccess;
-
-    boolean hasFailed;
     boolean hasReturnedJobs;
 
     /** From a timeout to its next PUBACK. */
@@ -76,12 +72,12 @@ final class Worker {
     }
 
     boolean hasAcknowledged() {
-        return lastSuccess > 0;
+        return health.hasSucceeded();
     }
 
     /** Whether it has not been assigned any message. */
     boolean isNew() {
-        return !hasAcknowledged() && !hasFailed && occupied == 0 && undeliverable == 0;
+        return !hasAcknowledged() && !health.hasFailed() && occupied == 0 && undeliverable == 0;
     }
 
     /** Whether it gets single messages that test it. */

@@ -5,8 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.random.RandomGenerator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -95,17 +96,28 @@ class DispatcherTest {
         assertThat(queue.items).allMatch(item -> item.isBad ? item.isDeadLetter : item.isProcessed);
     }
 
+    /** If a queue's very first failures repeat on every retry, good messages behave exactly like bad ones. That must be rare, and nothing else may fail. */
     @Test
     void withGeneratedConsumersGoodMessagesArriveAndBadOnesBecomeDeadLetters() {
+        List<Long> seeds = Seeds.rounds("rmqtt.queue.cases", 200);
         List<String> violations = new ArrayList<>();
-        for (long seed : Seeds.rounds("rmqtt.queue.cases", 200)) {
-            violation(new SplittableRandom(seed))
-                    .ifPresent(text -> violations.add("seed " + seed + ": " + text + "\n"));
+        Set<Long> indistinguishable = new TreeSet<>();
+        for (long seed : seeds) {
+            ModelQueue queue = runGenerated(new SplittableRandom(seed));
+            for (ModelQueue.Item item : queue.items) {
+                if (!item.isBad && item.isEarlyDeadLetter) {
+                    indistinguishable.add(seed);
+                } else if (!item.isFinished || item.isDeadLetter != item.isBad || item.attempts > MAX_ATTEMPTS) {
+                    violations.add("seed %d: %s is %s with %s%n"
+                            .formatted(seed, item, item.isFinished ? "finished" : "queued", queue.consumers));
+                }
+            }
         }
         assertThat(violations).isEmpty();
+        assertThat(indistinguishable).hasSizeLessThanOrEqualTo(seeds.size() / 1000);
     }
 
-    private static Optional<String> violation(RandomGenerator random) {
+    private static ModelQueue runGenerated(RandomGenerator random) {
         Map<String, ?> keys = Map.of(
                 "ack_timeout", "3s",
                 "retry_delay", pick(random, List.of("0s", "200ms", "1s")),
@@ -118,10 +130,6 @@ class DispatcherTest {
                     : pick(random, List.of(Kind.BROKEN, Kind.WITHOUT_ACCESS, Kind.PARTIAL_ACCESS));
             queue.addConsumer(kind, pick(random, List.of(Failure.values())), pick(random, List.of(1, 4, 64)));
         }
-        // together, planned exits and a crash loop can imitate a message that crashes consumers
-        if (queue.consumers.stream().anyMatch(each -> each.kind == Kind.SHORT_LIVED)) {
-            queue.consumers.removeIf(each -> each.kind == Kind.BROKEN && each.failure == Failure.CRASH);
-        }
         int badPercent = pick(random, List.of(0, 2, 10));
         for (int phase = 0; phase < 3; phase++) {
             for (int i = random.nextInt(60); i > 0; i--) {
@@ -131,18 +139,11 @@ class DispatcherTest {
             queue.run(random.nextInt(1, queue.isOutage ? 200 : 10));
         }
         // the last bad messages look like an outage unless good ones keep coming
-        for (int i = 0; i < 360 && !queue.isEmpty(); i++) {
+        for (int i = 0; i < 1000 && !queue.isEmpty(); i++) {
             queue.publish("witness" + i, false);
             queue.run(10);
         }
-        return queue.items.stream()
-                .filter(item -> !item.isFinished
-                        || (item.isDeadLetter != item.isBad && !item.isAmbiguous)
-                        || item.attempts > MAX_ATTEMPTS)
-                .findFirst()
-                .map(item -> item
-                        + (item.isDeadLetter ? " is a dead letter" : item.isFinished ? " is processed" : " is queued")
-                        + " with " + queue.consumers + " and " + keys);
+        return queue;
     }
 
     private static <T> T pick(RandomGenerator random, List<T> values) {

@@ -13,7 +13,7 @@ final class ModelConsumer {
     enum Kind {
         HEALTHY,
         SLOW,
-        /** Fails a tenth of its messages, but none twice. */
+        /** Fails a tenth of its messages. */
         FLAKY,
         /** Fails what exceeds five messages per second. */
         RATE_LIMITED,
@@ -122,7 +122,7 @@ final class ModelConsumer {
         return item.isBad
                 || queue.isOutage
                 || kind == Kind.BROKEN
-                || (kind == Kind.FLAKY && item.attempts == 1 && random.nextInt(10) == 0)
+                || (kind == Kind.FLAKY && random.nextInt(10) == 0)
                 || (kind == Kind.RATE_LIMITED && tokens-- <= 0);
     }
 

@@ -25,6 +25,9 @@ final class ModelQueue {
 
     int attempts;
 
+    /** Whether a message has succeeded after a failure, which shows that the consumers are unreliable. */
+    private boolean hasRecovered;
+
     private final Ticks ticks = new Ticks();
     private final RandomGenerator random;
     private final Map<String, Item> lastOfTopic = new HashMap<>();
@@ -38,11 +41,9 @@ final class ModelQueue {
         boolean isProcessed;
         boolean isDeadLetter;
         boolean isFinished;
+        /** It became a dead letter before any message had succeeded on a retry. */
+        boolean isEarlyDeadLetter;
 
-        /** It had failed before an outage, and was last tried during it. A bad message in an idle queue looks the same. */
-        boolean isAmbiguous;
-
-        private boolean wasTriedBeforeOutage;
         private final Message message;
         private final Item predecessor;
 
@@ -63,6 +64,8 @@ final class ModelQueue {
                 throw new AssertionError(this + " is lost, or deleted twice");
             }
             isFinished = true;
+            isEarlyDeadLetter = isDeadLetter && !hasRecovered;
+            hasRecovered |= isProcessed && attempts > 1;
             finished++;
         }
 
@@ -103,8 +106,6 @@ final class ModelQueue {
         if (definition.isOrdered() && item.predecessor != null && !item.predecessor.isFinished) {
             throw new AssertionError(item + " has overtaken " + item.predecessor);
         }
-        item.isAmbiguous = isOutage && item.wasTriedBeforeOutage;
-        item.wasTriedBeforeOutage |= !isOutage;
         item.attempts++;
         attempts++;
     }
