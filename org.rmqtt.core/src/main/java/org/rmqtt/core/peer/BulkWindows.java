@@ -35,7 +35,11 @@ final class BulkWindows {
     }
 
     void closeIf(Predicate<NodeRef> hasGone) {
-        windows.keySet().stream().filter(hasGone).toList().forEach(peer -> windows.remove(peer)
-                .close());
+        windows.forEach((peer, window) -> {
+            if (hasGone.test(peer)) {
+                window.close();
+            }
+        });
+        windows.values().removeIf(BulkWindow::isClosed);
     }
 }
