@@ -18,7 +18,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.jspecify.annotations.Nullable;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.cluster.raft.server.RaftNode.Peer;
 import org.slf4j.Logger;
@@ -55,8 +54,8 @@ public final class EarlyElection {
         this.server = server;
     }
 
-    /** Answers {@link #SUBJECT}, with no bytes if the node has no log. */
-    public static byte[] answer(@Nullable RaftNode node) {
+    /** Answers {@link #SUBJECT}, with no bytes if the node is null or has no log. */
+    public static byte[] answer(RaftNode node) {
         TermIndex last = node == null || !node.isAlive() ? null : node.lastEntry();
         return last == null
                 ? new byte[0]
