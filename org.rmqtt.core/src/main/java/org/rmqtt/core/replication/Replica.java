@@ -11,7 +11,8 @@ public final class Replica {
     String clientId;
 
     long term;
-
+    /** The inbox's configuration when its primary began to send it. A later one that excludes this node makes it obsolete. */
+    long configuration = Long.MAX_VALUE;
     /** Changes whenever a {@link ReplicaSnapshot} becomes invalid. */
     int version;
 

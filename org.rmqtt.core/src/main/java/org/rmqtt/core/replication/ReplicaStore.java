@@ -161,6 +161,9 @@ public final class ReplicaStore {
             return;
         }
 
+        if (change.getBegin() != 0) {
+            into.configuration = now.configuration();
+        }
         apply(change, into);
         if (into == place.incoming && change.getWhole()) {
             if (place.surrender != null && lacksEntries(into.records)) {
@@ -475,7 +478,7 @@ public final class ReplicaStore {
                 .forEach(client -> known.put(client.inbox().id(), client));
         for (long inbox : List.copyOf(places.keySet())) {
             ClientRecord client = known.get(inbox);
-            if (client == null || client.inbox().isDroppedBy(ownNode) && !isOfTerm(client.inbox())) {
+            if (client == null || client.inbox().isDroppedBy(ownNode) && !isCurrent(client.inbox())) {
                 forget(inbox);
             }
         }
@@ -485,11 +488,13 @@ public final class ReplicaStore {
                 .forEach(client -> begin(client));
     }
 
-    /** Whether the current primary has sent the replica: it may be about to name this node, and would not learn of a drop. */
-    private boolean isOfTerm(InboxPlace now) {
+    /** Whether the primary has sent the replica in this configuration: it may be about to name this node, and would not learn of a drop. */
+    private boolean isCurrent(InboxPlace now) {
         boolean[] is = new boolean[1];
         places.computeIfPresent(now.id(), (id, place) -> {
-            is[0] = Stream.of(place.held, place.incoming).anyMatch(each -> each != null && each.term == now.term());
+            is[0] = Stream.of(place.held, place.incoming)
+                    .anyMatch(each ->
+                            each != null && each.term == now.term() && each.configuration >= now.configuration());
             return place;
         });
         return is[0];

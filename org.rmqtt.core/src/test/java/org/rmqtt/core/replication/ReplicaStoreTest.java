@@ -7,6 +7,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rmqtt.core.env.SeededEnvironment;
 import org.rmqtt.core.inbox.InboxScan;
 import org.rmqtt.core.inbox.MemoryQuota;
@@ -18,6 +19,7 @@ import org.rmqtt.core.journal.NodeJournal;
 import org.rmqtt.core.journal.SessionNumbers;
 import org.rmqtt.core.recovery.MemoryJournal;
 import org.rmqtt.state.BrokerState;
+import org.rmqtt.state.ClientRecord;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.InboxPlace;
 import org.rmqtt.state.StateObserver;
@@ -79,6 +81,37 @@ class ReplicaStoreTest {
             assertThat(replica.term).isEqualTo(place.term()).isGreaterThan(before.term());
             assertThat(replica.records.get(1).kind()).isEqualTo(RecordKind.ENTRY);
         });
+    }
+
+    /** A node that installs a snapshot does not see the command that has replaced it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aJoiningNodeKeepsAnUnlistedReplicaOnlyUntilTheNextConfiguration(boolean isReconfigured) {
+        BrokerState state = stateWithClientOnNode1();
+        ClientRecord client = state.client("c");
+        InboxPlace place = client.inbox();
+        ReplicaStore third = new ReplicaStore(
+                3, new NodeJournal(new SeededEnvironment(1)), state::client, () -> false, Runnable::run);
+        third.take(CopyChangeProto.newBuilder()
+                .setInbox(place.id())
+                .setTerm(place.term())
+                .setClientId("c")
+                .setBegin(ReplicaStore.ANEW)
+                .addRecords(entry(1))
+                .setWhole(true)
+                .build());
+        if (isReconfigured) {
+            state.apply(
+                    state.appliedIndex() + 1,
+                    new Command.Keep(
+                            client.owner(),
+                            List.copyOf(state.nodes()),
+                            List.of(new Command.Inbox("c", place.configuration()))));
+        }
+
+        third.follow(state.clients(), new Command.NodeRef(3, state.appliedIndex()));
+
+        assertThat(third.held()).hasSize(isReconfigured ? 0 : 1);
     }
 
     /** The cluster plug-in was restarted before the loop of a session got to surrender it. */
