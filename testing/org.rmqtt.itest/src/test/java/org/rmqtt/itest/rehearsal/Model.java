@@ -102,7 +102,7 @@ final class Model {
                 .extracting(queue -> queue.get("name").getAsString() + " " + queue.get("consumers") + " "
                         + queue.get("dead_letters"))
                 .as("name, consumers and dead letters")
-                .containsExactly("jobs " + fleet.consumers.size() + " 0", "strict 0 0");
+                .containsExactly("jobs " + fleet.consumers.size() + " 0", "outage 0 0", "strict 0 0");
         for (JsonObject queue : queues) {
             assertThat(queue.getAsJsonArray("nodes").asList())
                     .hasSameSizeAs(site.nodes)

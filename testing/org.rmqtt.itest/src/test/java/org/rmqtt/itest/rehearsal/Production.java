@@ -31,7 +31,7 @@ final class Production {
             "listener.tls.external.allow_anonymous", "false",
             "listener.ws.external.allow_anonymous", "false");
 
-    /** The fleet's consumers read the first queue. The second one gets messages only from the step that makes dead letters. */
+    /** The fleet's consumers read the first queue. Each other one gets messages from only one step. */
     static final List<Map<String, Object>> QUEUES = List.of(
             Map.of(
                     "name",
@@ -44,7 +44,8 @@ final class Production {
                     "5s",
                     "max_deliveries",
                     50),
-            Map.of("name", "strict", "tenant", "globex", "topic_filter", "strict/#", "max_deliveries", 1));
+            Map.of("name", "strict", "tenant", "globex", "topic_filter", "strict/#", "max_deliveries", 1),
+            Map.of("name", "outage", "tenant", "globex", "topic_filter", "outage/#", "retry_delay", "0s"));
 
     /** The keys of {@code rmqtt.toml} for which the Helm chart has no value. */
     final Map<String, String> general = new TreeMap<>(

@@ -3,6 +3,7 @@ package org.rmqtt.itest.rehearsal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.rmqtt.test.support.Await.until;
 
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.HashSet;
 import java.util.List;
@@ -16,9 +17,11 @@ import org.rmqtt.itest.fixture.Peer;
 final class QueueSteps {
     private static final String JOBS = "/queues/jobs";
     private static final String STRICT = "/queues/strict";
+    private static final String OUTAGE = "/queues/outage";
     private static final String PLUGIN = "/plugins/all/" + Production.QUEUE;
     private static final int CONSUMERS = 3;
     private static final int LETTERS = 200;
+    private static final int OUTAGE_REJECTIONS = 20;
 
     private QueueSteps() {}
 
@@ -144,6 +147,42 @@ final class QueueSteps {
             }
             await(stage, STRICT, queue -> queue.get("messages").getAsInt() == 0);
         }
+    }
+
+    /** A consumer rejects each message more often than max_deliveries allows, and then recovers. Only the bad message becomes a dead letter. */
+    static void outage(Stage stage) throws Exception {
+        Node node = stage.anyNode();
+        Set<String> pending = new HashSet<>(Set.of("first", "second"));
+        try (Peer publisher = node.login(Peer.of(5, "checker"), "globex");
+                Peer consumer = stage.anyNode().login(Peer.of(5, Ballast.PREFIX + "-consumer"), "globex")) {
+            for (String payload : List.of("bad", "first", "second")) {
+                assertThat(publisher.publish("outage/a", 1, payload)).isZero();
+            }
+            assertThat(consumer.subscribe("$share/$queue:outage/#", 1)).isOne();
+            for (int i = 0; i < OUTAGE_REJECTIONS; i++) {
+                consumer.ack(4, consumer.receive().id(), 0x80);
+            }
+            assertThat(deadLetters(node)).as("dead letters after the outage").isEmpty();
+
+            until("the bad message is a dead letter", () -> {
+                publisher.publish("outage/a", 1, "later");
+                for (pending.add("later"); !pending.isEmpty(); ) {
+                    var message = consumer.receive();
+                    pending.remove(message.text());
+                    consumer.ack(4, message.id(), message.text().equals("bad") ? 0x80 : 0);
+                }
+                return deadLetters(node).size() == 1;
+            });
+            await(stage, OUTAGE, queue -> queue.get("messages").getAsInt() == 0);
+        }
+        node.call("DELETE", OUTAGE + "/dead-letters", null);
+    }
+
+    private static List<JsonElement> deadLetters(Node node) throws Exception {
+        return node.call("GET", OUTAGE + "/dead-letters", null)
+                .object()
+                .getAsJsonArray("items")
+                .asList();
     }
 
     private static void awaitLetters(Stage stage) {

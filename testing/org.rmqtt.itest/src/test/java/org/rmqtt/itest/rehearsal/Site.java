@@ -253,10 +253,15 @@ final class Site implements AutoCloseable {
 
     /** Waits as the manual says before the next node may stop. */
     static void awaitReplicated(Node node) {
-        Await.await(node.name + " is ready and replicated")
+        awaitHealth(node, "ready");
+        awaitHealth(node, "replicated");
+    }
+
+    private static void awaitHealth(Node node, String probe) {
+        Await.await(node.name + " is " + probe)
                 .failFast(node.name + " has exited", () -> !node.isRunning())
                 .ignoreExceptions()
-                .untilAsserted(() -> node.call("GET", "/health/replicated", null));
+                .untilAsserted(() -> node.call("GET", "/health/" + probe, null));
     }
 
     @Override

@@ -33,6 +33,7 @@ record Step(String name, int weight, Predicate<Deployment> appliesTo, boolean di
             new Step("restart-queue-plugin", 2, any -> true, true, QueueSteps::restartPlugin),
             new Step("update-queue-plugin", 2, any -> true, true, QueueSteps::updatePlugin),
             new Step("retry-queue-dead-letters", 1, any -> true, true, QueueSteps::retryDeadLetters),
+            new Step("queue-outage", 1, any -> true, false, QueueSteps::outage),
             new Step("greedy-clients", 2, any -> true, false, GreedyStep::run),
             new Step("rotate-certificate", 2, any -> true, false, SettingSteps::rotateCertificate),
             new Step("restart-bundle", 4, any -> true, false, PluginSteps::restartBundle),
