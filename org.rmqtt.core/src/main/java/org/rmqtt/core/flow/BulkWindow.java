@@ -14,7 +14,13 @@ public final class BulkWindow {
     /** A transfer up to this size is sent like a live message. */
     public static final int SMALL_TRANSFER_BYTES = 4 * 1024;
 
-    private static final int MIN_BYTES = 64 * 1024;
+    /** Also the initial size. The windows of all loops and peers share one link, and together must not delay its heartbeats. */
+    private static final int MIN_BYTES = 16 * 1024;
+
+    /** Up to this size, delay may come from busy nodes, so only a slow round trip counts as congestion. */
+    private static final int SMALL_WINDOW_BYTES = 64 * 1024;
+
+    private static final long SLOW_ROUND_TRIP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final int MAX_BYTES = 4 * 1024 * 1024;
     private static final int MAX_CHUNK_BYTES = 256 * 1024;
     /** At a low rate the chunks are small, so that receivers still see progress. */
@@ -82,7 +88,8 @@ public final class BulkWindow {
         lastArrivalNanos = env.nanoTime();
         long roundTrip = lastArrivalNanos - sentNanos;
         minRoundTripNanos = Math.min(minRoundTripNanos, roundTrip);
-        long delay = roundTrip - minRoundTripNanos;
+        boolean isHarmless = windowBytes < SMALL_WINDOW_BYTES && roundTrip < SLOW_ROUND_TRIP_NANOS;
+        long delay = isHarmless ? 0 : roundTrip - minRoundTripNanos;
         if (delay > 2 * TARGET_DELAY_NANOS) {
             windowBytes = Math.max(MIN_BYTES, windowBytes - bytes / 2);
         } else if (delay < TARGET_DELAY_NANOS && usesWindow) {

@@ -63,6 +63,20 @@ class FlowTest {
     }
 
     @Test
+    void theWindowsOfSeveralLoopsLeaveANarrowLinkRoomForHeartbeats() {
+        TransferRate rate = new TransferRate(env, () -> 1L << 30);
+        for (int loop = 0; loop < 4; loop++) {
+            saturate(new BulkWindow(env, rate, (task, nanos) -> scheduler.after(nanos, task)), new long[] {64 << 10});
+        }
+
+        for (int i = 0; i < 100; i++) {
+            scheduler.runFor(100);
+            assertThat(TimeUnit.NANOSECONDS.toMillis(linkBusyUntilNanos - scheduler.now()))
+                    .isLessThan(2000);
+        }
+    }
+
+    @Test
     void theBulkWindowFillsALinkAndShrinksWithIt() {
         long[] bytesPerSecond = {20_000_000};
         saturate(
