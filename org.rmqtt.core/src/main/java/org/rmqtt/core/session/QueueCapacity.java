@@ -88,10 +88,11 @@ final class QueueCapacity {
 
     /** Sends a message that does not fit to another member of its shared group; false if that is not possible. */
     boolean redirect(Queued entry) {
-        // a recovering session has not applied its duplicate filter yet
+        // a recovering session has not applied its duplicate filter yet, and the message follows one that has moved
         return entry.share() != null
                 && policy().redirectsWhenFull()
                 && !session.residence().isRecovering()
+                && !session.residence().isDisowned()
                 && overflow().redirect(entry);
     }
 

@@ -50,6 +50,11 @@ public final class SessionResidence {
         return state == Residence.RECOVERING;
     }
 
+    /** Whether another node owns the client, although the session may not have learned that yet; any thread. */
+    boolean isDisowned() {
+        return ownedFrom == NOT_OWNED;
+    }
+
     /** Whether this node has owned the client since exactly this index; any thread. */
     public boolean isOwnedSince(long index) {
         return ownedFrom == index;

@@ -13,6 +13,7 @@ import org.rmqtt.api.mqtt.QoS;
 import org.rmqtt.core.delivery.SharedStrategy;
 import org.rmqtt.core.delivery.SharedStrategy.Kind;
 import org.rmqtt.core.session.Session;
+import org.rmqtt.simulator.kernel.SimExecutor;
 import org.rmqtt.simulator.world.SimClient;
 import org.rmqtt.simulator.world.SimClient.Published;
 import org.rmqtt.simulator.world.SimCluster;
@@ -246,6 +247,44 @@ class SharedGroupsTest extends BroadcastScenario {
         assertThat(runtime(2).counters()).as("no detour").containsEntry("messages.forwarded", forwarded);
         connect(offline, 3);
         expect(offline, texts(100, 110).toArray(String[]::new));
+    }
+
+    private SimNode nodeWithTwoLoops() {
+        return cluster.nodes().stream()
+                .filter(node -> node.process().all().size() > 1)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private SimClient onLoop(String id, SimNode node, int loop) {
+        SimClient client = new SimClient(cluster, id, false).withLatency(100).withMaxQueued(SMALL_QUEUE);
+        client.connect(node, loop);
+        until(id + " is connected", client::isConnected);
+        return client;
+    }
+
+    @Test
+    void aSessionThatHasMovedRedirectsNothingFromItsPreviousNode() {
+        start(Topology.RAFT, Kind.ROUND_ROBIN);
+        SimNode home = nodeWithTwoLoops();
+        SimClient member = onLoop("member", home, 1);
+        subscribe(member, "$share/g/t", QoS.EXACTLY_ONCE);
+        member.disconnect();
+        settle();
+        SimClient publisher = onLoop("publisher", home, 0);
+        publish(publisher, texts(0, SMALL_QUEUE), QoS.EXACTLY_ONCE);
+        SimExecutor loop = home.process().loop(1).thread();
+
+        loop.setStalled(true);
+        publisher.publish("t", "late", QoS.EXACTLY_ONCE);
+        cluster.scheduler().runFor(50);
+        connect(member, home.id() % 3 + 1);
+        cluster.scheduler().runFor(500);
+        loop.setStalled(false);
+        until("the message is acknowledged", publisher::isQuiet);
+        settle();
+
+        assertThat(member.received()).containsOnlyOnce("late");
     }
 
     @Test
