@@ -11,6 +11,7 @@ final class EntryIndex {
     private static final int ONCE = 1;
     private static final int SHARED_SUBSCRIPTION = 2;
     private static final int QOS2 = 4;
+    private static final int QOS0 = 8;
 
     private long[] records = new long[1];
 
@@ -33,7 +34,8 @@ final class EntryIndex {
     void add(long record, KeptEntryProto entry, long filterNumber, boolean isOnce) {
         int itsFlags = (isOnce ? ONCE : 0)
                 | (entry.getShare().isEmpty() ? 0 : SHARED_SUBSCRIPTION)
-                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0);
+                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.EXACTLY_ONCE.value() ? QOS2 : 0)
+                | ((entry.getFlags() & InboxEntry.QOS_MASK) == QoS.AT_MOST_ONCE.value() ? QOS0 : 0);
         add(record, entry.getOrder(), entry.getPacketId(), itsFlags, filterNumber);
     }
 
@@ -99,6 +101,10 @@ final class EntryIndex {
 
     boolean isOnce(int i) {
         return (flags[i] & ONCE) != 0;
+    }
+
+    boolean isQos0(int i) {
+        return (flags[i] & QOS0) != 0;
     }
 
     boolean isQos2(int i) {

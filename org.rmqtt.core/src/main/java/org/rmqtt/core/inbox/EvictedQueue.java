@@ -3,6 +3,7 @@ package org.rmqtt.core.inbox;
 import com.google.protobuf.InvalidProtocolBufferException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Predicate;
+import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.journal.Journal;
 import org.rmqtt.api.mqtt.Message;
 import org.rmqtt.wire.KeptEntryProto;
@@ -26,6 +28,7 @@ public final class EvictedQueue {
     private static final Logger LOG = LoggerFactory.getLogger(EvictedQueue.class);
 
     private static final int RUN_BYTES = 32;
+    private static final int MARK_BYTES = 64;
 
     private final Inbox inbox;
 
@@ -33,6 +36,9 @@ public final class EvictedQueue {
     private NumberQueue scanned = new NumberQueue();
 
     private NumberQueue numbers = new NumberQueue();
+    /** The QoS 0 messages that have moved here with the session; null if there were none. */
+    private @Nullable Set<Long> qos0;
+
     private long weight;
     private boolean hasShares;
     long recoveredBytes;
@@ -85,6 +91,23 @@ public final class EvictedQueue {
         weigh();
     }
 
+    void markQos0(long number) {
+        qos0 = qos0 == null ? new HashSet<>() : qos0;
+        qos0.add(number);
+        weigh();
+    }
+
+    /** How many are known to have QoS 0. */
+    public int qos0Count() {
+        return qos0 == null ? 0 : qos0.size();
+    }
+
+    private void unmark(long number) {
+        if (qos0 != null) {
+            qos0.remove(number);
+        }
+    }
+
     void addAll(NumberRuns backlog, LongPredicate isLive) {
         backlog.forEach(number -> {
             if (isLive.test(number)) {
@@ -113,13 +136,14 @@ public final class EvictedQueue {
     }
 
     private void weigh() {
-        long now = (long) RUN_BYTES * (scanned.runs() + numbers.runs());
+        long now = (long) RUN_BYTES * (scanned.runs() + numbers.runs()) + (long) MARK_BYTES * qos0Count();
         inbox.delivery().memory().weigh((int) (now - weight));
         weight = now;
     }
 
     private long removeFirst() {
         long number = front().removeFirst();
+        unmark(number);
         weigh();
         return number;
     }
@@ -205,6 +229,7 @@ public final class EvictedQueue {
                         && test.test(entry.message())
                         && inbox.log().records().load(number, entry)) {
                     taken.add(entry);
+                    unmark(number);
                 } else {
                     scanned.addLast(number);
                 }

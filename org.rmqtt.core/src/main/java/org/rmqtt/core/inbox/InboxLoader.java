@@ -318,6 +318,9 @@ public final class InboxLoader {
             if (evicted != null || found == null) {
                 evicted = evicted == null ? new EvictedQueue(inbox) : evicted;
                 evicted.addLast(number, index.isBySharedSubscription(i));
+                if (index.isQos0(i)) {
+                    evicted.markQos0(number);
+                }
                 if (place < mayBeSent && index.isQos2(i) && index.packetId(i) != 0) {
                     inbox.addUnloadedInflight(number, index.packetId(i));
                 }

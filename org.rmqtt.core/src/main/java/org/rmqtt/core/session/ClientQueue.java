@@ -77,7 +77,7 @@ final class ClientQueue implements Iterable<Queued> {
     /** Messages that were the first on the shelf, on their way into memory. */
     private static final class Reading {
         final int count;
-
+        int qos0Count;
         /** So many of the oldest are not wanted any more. */
         int dropped;
 
@@ -112,9 +112,16 @@ final class ClientQueue implements Iterable<Queued> {
         return near.size() + (far == null ? 0 : far.unread() + far.late.size());
     }
 
+    /** QoS 0 messages in the journal cannot be dropped first, so they must not push out others. */
+    private int limitedSize() {
+        return far == null
+                ? size()
+                : size() - far.shelf.qos0Count() - (far.reading == null ? 0 : far.reading.qos0Count);
+    }
+
     /** How many have QoS 1 or 2. */
     int acknowledgedSize() {
-        return size() - near.qos0Count() - (far == null ? 0 : far.late.qos0Count());
+        return limitedSize() - near.qos0Count() - (far == null ? 0 : far.late.qos0Count());
     }
 
     /** Of topics and payloads. */
@@ -150,7 +157,10 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** Takes in a message; false if it is dropped. */
     boolean add(Queued entry) {
-        if (size() - (entry.stored() == null ? 0 : outbound.inflightMessages().unusedWindow())
+        if (limitedSize()
+                        - (entry.stored() == null
+                                ? 0
+                                : outbound.inflightMessages().unusedWindow())
                 >= outbound.maxQueued()) {
             if (entry.isBestEffort() || isEmpty()) {
                 outbound.drop(entry, DropReason.QUEUE_FULL);
@@ -203,7 +213,7 @@ final class ClientQueue implements Iterable<Queued> {
 
     /** An earlier process may have had another bound. */
     void trim() {
-        while (size() > Math.max(1, outbound.maxQueued())
+        while (limitedSize() > Math.max(1, outbound.maxQueued())
                 && !outbound.capacity().rejectsWhenFull()
                 && !outbound.session().rejectsPublishers()) {
             dropOldest();
@@ -395,6 +405,7 @@ final class ClientQueue implements Iterable<Queued> {
         }
         Reading reading = new Reading(count);
         from.reading = reading;
+        int qos0Before = from.shelf.qos0Count();
         from.shelf.read(count, journal, entries -> {
             if (reading.heir == null) {
                 taken(from, reading, entries);
@@ -403,6 +414,7 @@ final class ClientQueue implements Iterable<Queued> {
                 from.tellWaiting();
             }
         });
+        reading.qos0Count = qos0Before - from.shelf.qos0Count();
         return true;
     }
 

@@ -38,4 +38,31 @@ class QueueOverflowTest extends ClusterScenario {
 
         expect(subscriber, "m5", "m6", "m7");
     }
+
+    @Test
+    void qos0MessagesThatAMoveHasLeftOnDiskDisplaceNoAcknowledgedOne() {
+        create(1, new SimCluster.Settings(3, Duration.ofSeconds(5), 256 << 10, 256 << 20))
+                .start();
+        SimClient subscriber = new SimClient(cluster, "subscriber", false).withMaxQueued(2);
+        connect(subscriber, 1);
+        subscribe(subscriber, "t", QoS.AT_LEAST_ONCE);
+        subscriber.disconnect();
+        settle();
+        SimClient publisher = clean("publisher", 1);
+        publisher.publish(new SimClient.Published("t", "first", QoS.AT_LEAST_ONCE, false, 20_000));
+        publisher.publish("t", "best effort", QoS.AT_MOST_ONCE);
+        settle();
+        cluster.node(2).process().setStalled("rmqtt-journal-read", true);
+        connect(subscriber, 2);
+        subscriber.disconnect();
+        settle();
+        assertThat(subscriber.received()).isEmpty();
+
+        publisher.publish("t", "second", QoS.AT_LEAST_ONCE);
+        settle();
+        cluster.node(2).process().setStalled("rmqtt-journal-read", false);
+        connect(subscriber, 2);
+
+        expect(subscriber, "first", "best effort", "second");
+    }
 }
