@@ -206,6 +206,14 @@ final class Timeline implements FaultTimeline {
     }
 
     @Override
+    public boolean mayHaveFailedInRedirect(ClientHistory member, ClientHistory.Publication sent) {
+        return clients.stream().anyMatch(client -> client.id().equals(member.id()) && client.hasShortQueue())
+                && member.connections().stream()
+                        .anyMatch(connection -> connection.startMillis() <= sent.acknowledgedMillis()
+                                && hasFailed(connection.node(), sent.sentMillis(), sent.acknowledgedMillis()));
+    }
+
+    @Override
     public boolean isSteady(long from, long to) {
         return !intersects(unsteady, from - SETTLE_MILLIS, to);
     }

@@ -278,6 +278,11 @@ public final class SimClient {
         return maxQueued;
     }
 
+    /** Whether a workload can fill its queue. */
+    public boolean hasShortQueue() {
+        return maxQueued < LONG_QUEUE;
+    }
+
     /** Sets {@code message_retry_interval} of its listener. */
     public SimClient withRetryInterval(Duration interval) {
         retryInterval = interval;

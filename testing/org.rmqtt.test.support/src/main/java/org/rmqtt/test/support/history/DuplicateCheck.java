@@ -31,12 +31,16 @@ final class DuplicateCheck {
         return Optional.empty();
     }
 
-    static Optional<String> violationInGroup(List<ClientHistory> members) {
+    static Optional<String> violationInGroup(
+            List<ClientHistory> members, Map<String, ClientHistory.Publication> byText, FaultTimeline timeline) {
         Set<String> seen = new HashSet<>();
         return members.stream()
                 .flatMap(member -> member.deliveries().stream())
                 .map(Delivery::message)
                 .filter(message -> message.qos() == 2 && !seen.add(message.text()))
+                .filter(message -> members.stream().noneMatch(member -> Optional.ofNullable(byText.get(message.text()))
+                        .filter(sent -> timeline.mayHaveFailedInRedirect(member, sent))
+                        .isPresent()))
                 .findFirst()
                 .map(message -> "duplicate in group: two members got '" + message.text() + "'");
     }

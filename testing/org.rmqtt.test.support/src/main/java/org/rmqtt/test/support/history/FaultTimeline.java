@@ -33,4 +33,9 @@ public interface FaultTimeline {
     default boolean hasReportedDrop(ClientHistory subscriber, int session, Publication sent) {
         return false;
     }
+
+    /** Whether a full member of a shared group may have been redirecting this message when its node failed. */
+    default boolean mayHaveFailedInRedirect(ClientHistory member, Publication sent) {
+        return false;
+    }
 }

@@ -51,7 +51,7 @@ public final class HistoryChecker {
                                 DuplicateCheck.violation(client),
                                 order.violation(client)))
                         .flatMap(Optional::stream),
-                DuplicateCheck.violationInGroup(groupMembers()).stream());
+                DuplicateCheck.violationInGroup(groupMembers(), byText, timeline).stream());
     }
 
     /** Whether a subscription was in force, on all nodes, for all the time in which a message was in flight. */
