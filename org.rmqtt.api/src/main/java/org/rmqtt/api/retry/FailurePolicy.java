@@ -9,8 +9,9 @@ import java.util.random.RandomGenerator;
  * <p>While receivers are <em>reliable</em>, a failure counts against a message if a message that was sent after it has succeeded, unless another
  * message of the same streak of failures succeeds later, which shows an outage. Its next failures count as long as no other message is in doubt.
  *
- * <p>A message that succeeds despite such evidence shows that receivers are <em>unreliable</em>. Until they have worked for a while, only <em>strikes</em> count then: failures
- * at a receiver that has succeeded since the message's last strike. An outage causes at most one, and a broken receiver none.
+ * <p>A message that succeeds despite such evidence shows that receivers are <em>unreliable</em>. Until they have worked for a while, only
+ * <em>strikes</em> count: failures at a receiver that has succeeded since the message's last strike.
+ * An outage causes at most one, and a broken receiver none.
  *
  * <p>The policy has no clock and does no I/O. Times are in any one unit. Not thread-safe.
  */
@@ -53,6 +54,8 @@ public final class FailurePolicy {
 
         /** The first failed attempt that no success has followed yet. */
         private long failedSequence;
+        /** The successes before the receiver got to that attempt, which may have waited in its window. They are no evidence. */
+        private long earlierSuccesses;
 
         private int failures;
         private int counted;
@@ -86,6 +89,9 @@ public final class FailurePolicy {
         private boolean hasFailed;
         /** The number of its last success among those of all receivers; 0 for none. */
         private long lastSuccess;
+
+        private long successesAtFailure;
+        private long succeededSequence;
 
         private int failures;
         private int probes;
@@ -185,6 +191,7 @@ public final class FailurePolicy {
             raiseMargin(message.strikes, now);
         }
         receiver.lastSuccess = ++successes;
+        receiver.succeededSequence = Math.max(receiver.succeededSequence, message.sequence);
         succeededSequence = Math.max(succeededSequence, message.sequence);
         if (message.failures > 0) {
             message.streak.wasOutage = true;
@@ -214,52 +221,61 @@ public final class FailurePolicy {
         return now - marginUntil < 0 ? margin : 0;
     }
 
-    private boolean isAccused(Attempts message) {
+    /** Whether there is evidence against a message, or has been at one of its failures. */
+    public boolean isAccused(Attempts message) {
         return message.isBlamed() || hasEvidenceAgainst(message);
     }
 
     /** Whether another message has succeeded since this one last failed, and that failure is not explained by an outage. */
     public boolean hasEvidenceAgainst(Attempts message) {
-        return message.failures > 0 && succeededSequence > message.failedSequence && !message.streak.wasOutage;
+        return message.failures > 0 && isOvertaken(message) && !message.streak.wasOutage;
+    }
+
+    private boolean isOvertaken(Attempts message) {
+        return succeededSequence > message.failedSequence && successes > message.earlierSuccesses;
     }
 
     /**
      * The receiver has tried this very message, and has failed.
      *
-     * @param maxFailures how many failures make a dead letter; 1 needs no evidence
+     * @param maxFailures how many failures make a dead letter; 1 needs no evidence, and 2 does not wait for an outage to return
      */
     public Verdict failed(Attempts message, Receiver receiver, int maxFailures, long now) {
-        boolean isStrike =
-                receiver.lastSuccess > message.successesAtStrike && (receiver.isWorking || isAccused(message));
+        boolean isStrike = receiver.lastSuccess > message.successesAtStrike
+                && (receiver.failures < OUTAGE_FAILURES || isAccused(message));
         if (isStrike) {
             message.successesAtStrike = successes;
             message.strikes++;
         }
         boolean hasEvidence = hasEvidenceAgainst(message);
         boolean failsAlone = message.isBlamed() && !message.streak.wasOutage && !streak.isInDoubt;
-        boolean counts = maxFailures <= 1 || ((hasEvidence || failsAlone) && !receiver.isDown());
+        boolean isBroken = receiver.hasFailed && !receiver.hasSucceeded();
+        boolean counts = maxFailures <= 1 || ((hasEvidence || failsAlone) && !isBroken && !receiver.isDown());
         if (counts) {
             // the first evidence also confirms the failure before it
             message.counted += message.isBlamed() ? 1 : 2;
         } else {
-            streak.isInDoubt |= !message.isBlamed();
             receiver.failures++;
             setWorking(receiver, receiver.isWorking && receiver.failures < OUTAGE_FAILURES);
             pause(receiver, now);
         }
         message.backoffExponent = isStrike || message.failures == 0 ? 0 : message.backoffExponent + 1;
         message.retryAt = now + backoff(message.backoffExponent);
-        if (message.failures++ == 0 || succeededSequence > message.failedSequence) {
+        if (message.failures++ == 0 || (isOvertaken(message) && !(isBroken && hasEvidence))) {
+            boolean wasSkipped = receiver.succeededSequence > message.sequence;
             message.failedSequence = message.sequence;
+            message.earlierSuccesses = wasSkipped ? 0 : Math.max(receiver.lastSuccess, receiver.successesAtFailure);
         }
         message.streak = streak;
+        streak.isInDoubt |= !isAccused(message);
         boolean isDeadLetter = maxFailures <= 1
                 || message.strikes >= STRIKE_FACTOR * maxFailures + margin(now)
                 || (counts
                         && !isUnreliable
-                        && (message.strikes + 1 >= maxFailures || !mayRelapse(now))
+                        && (maxFailures == 2 || !mayRelapse(now))
                         && confirms(receiver, message, maxFailures));
         receiver.hasFailed = true;
+        receiver.successesAtFailure = successes;
         return isDeadLetter ? Verdict.DEAD_LETTER : Verdict.RETRY;
     }
 
@@ -273,7 +289,7 @@ public final class FailurePolicy {
         int surplus = message.counted - maxFailures;
         return receiver.hasSucceeded()
                 ? surplus >= 0
-                : !receiver.hasFailed && message.strikes > 0 && surplus >= message.failures - message.counted;
+                : message.strikes > 0 && surplus >= message.failures - message.counted;
     }
 
     /** An attempt has ended, and the receiver may not have tried the message. Only a message that has failed before gets a backoff. */

@@ -188,9 +188,11 @@ final class Dispatcher {
         Worker worker = assignment.worker;
         release(assignment);
         assignment.hasTimedOut = true;
-        // an earlier delivery of the same message is no excuse
-        boolean wasTried =
-                progress == Progress.TRIED || (progress == Progress.SENT && worker.lastIgnored == job.attempts);
+        // an earlier delivery of the same message is no excuse, nor do bad messages excuse each other
+        FailurePolicy.Attempts ahead = worker.lastIgnored;
+        boolean hasNoExcuse =
+                ahead == job.attempts || (ahead != null && policy.isAccused(ahead) && policy.isAccused(job.attempts));
+        boolean wasTried = progress == Progress.TRIED || (progress == Progress.SENT && hasNoExcuse);
         worker.lastIgnored = wasTried ? job.attempts : null;
         if (progress == Progress.UNSENT || job.isProcessed) {
             job.deliveries--;

@@ -87,6 +87,26 @@ class DispatcherTest {
     }
 
     @Test
+    void badMessagesInABacklogBecomeDeadLettersWithoutFurtherTraffic() {
+        List<String> unfinished = new ArrayList<>();
+        for (Failure failure : Failure.values()) {
+            for (int consumers : List.of(1, 3)) {
+                for (int window : List.of(1, 64)) {
+                    // with other restart delays, a crash may be traced to its message only once that is alone
+                    ModelQueue queue = new ModelQueue(new SplittableRandom(1), Map.of());
+                    IntStream.range(0, 100).forEach(i -> queue.publish("a", i % 40 == 7));
+                    IntStream.range(0, consumers).forEach(i -> queue.addConsumer(Kind.HEALTHY, failure, window));
+                    queue.run(3600);
+                    queue.items.stream()
+                            .filter(item -> item.isBad ? !item.isDeadLetter : !item.isProcessed)
+                            .forEach(item -> unfinished.add(item + " with " + queue.consumers));
+                }
+            }
+        }
+        assertThat(unfinished).isEmpty();
+    }
+
+    @Test
     void goodMessagesGetPastALongSeriesOfBadOnes() {
         ModelQueue queue = withBacklog(500, 500);
         queue.addConsumer(Kind.HEALTHY, Failure.REJECT, 16);
@@ -113,6 +133,7 @@ class DispatcherTest {
                 }
             }
         }
+
         assertThat(violations).isEmpty();
         assertThat(indistinguishable).hasSizeLessThanOrEqualTo(seeds.size() / 1000);
     }
