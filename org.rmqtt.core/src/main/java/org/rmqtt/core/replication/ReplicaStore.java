@@ -282,7 +282,9 @@ public final class ReplicaStore {
                 waiting.addAll(place.surrender);
                 place.surrender = null;
             }
-            if (held != null && place.held != null && place.held.term > held.term) {
+            if (held != null && isReplaced(held)) {
+                drop(held);
+            } else if (held != null && place.held != null && place.held.term > held.term) {
                 // the next primary has been quicker
                 assert !lacksEntries(place.held.records) : "the only records of a backlog may be dropped";
                 drop(held);
@@ -297,6 +299,14 @@ public final class ReplicaStore {
         });
         waiting.forEach(Runnable::run);
         settle(inbox, held == null ? null : held.clientId);
+    }
+
+    /** Whether a later primary has dropped this node from the replicas already, so that no command will remove these records. */
+    private boolean isReplaced(Replica replica) {
+        ClientRecord client =
+                isRewound.getAsBoolean() || replica.clientId == null ? null : clients.apply(replica.clientId);
+        InboxPlace now = client == null ? null : client.inbox();
+        return now != null && now.id() == replica.id && now.term() > replica.term && now.isDroppedBy(ownNode);
     }
 
     /** Runs an action, on any thread, when no previous session of this node has records of an inbox any more. */

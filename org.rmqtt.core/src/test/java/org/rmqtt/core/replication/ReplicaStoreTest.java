@@ -114,6 +114,23 @@ class ReplicaStoreTest {
         assertThat(third.held()).hasSize(isReconfigured ? 0 : 1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, 1", "3, 0"})
+    void theRecordsOfALateSurrenderAreDroppedIfTheNodeIsNoReplicaAnyMore(long node, int held) {
+        BrokerState state = stateWithClientOnNode1();
+        InboxPlace place = state.client("c").inbox();
+        NodeJournal journal = new NodeJournal(new SeededEnvironment(1));
+        ReplicaStore late = new ReplicaStore(node, journal, state::client, () -> false, Runnable::run);
+        late.expect(place.id());
+        late.placed(state.client("c"));
+
+        late.surrendered(
+                place.id(),
+                new Replica("c", place.id(), place.term() - 1, RecordSet.empty(journal, Owner.ofInbox(place.id()))));
+
+        assertThat(late.held()).hasSize(held);
+    }
+
     /** The cluster plug-in was restarted before the loop of a session got to surrender it. */
     @ParameterizedTest
     @CsvSource({"true, 1", "false, 0"})
