@@ -10,7 +10,7 @@ import org.rmqtt.api.retry.FailurePolicy.Attempts;
 import org.rmqtt.api.retry.FailurePolicy.Verdict;
 
 class EvidenceTest {
-    private final FailurePolicy policy = new FailurePolicy(10, 1000, new SplittableRandom(1));
+    private final FailurePolicy policy = new FailurePolicy(10, 1000, 60_000, new SplittableRandom(1));
     private final FailurePolicy.Receiver receiver = new FailurePolicy.Receiver();
 
     private Attempts send(Attempts message) {
@@ -28,7 +28,7 @@ class EvidenceTest {
         Attempts good = send(new Attempts());
         assertThat(List.of(fail(bad), fail(send(bad)))).containsOnly(Verdict.RETRY);
 
-        policy.succeeded(good, receiver);
+        policy.succeeded(good, receiver, 0);
 
         assertThat(fail(send(bad))).isEqualTo(Verdict.DEAD_LETTER);
     }
@@ -41,7 +41,7 @@ class EvidenceTest {
         assertThat(receiver.isReady(9)).isFalse();
         assertThat(receiver.isReady(10)).isTrue();
 
-        policy.succeeded(send(window.get(0)), receiver);
+        policy.succeeded(send(window.get(0)), receiver, 0);
 
         assertThat(fail(send(window.get(1)))).isEqualTo(Verdict.RETRY);
     }
