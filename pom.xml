@@ -19,6 +19,7 @@
     <module>cnf</module>
     <module>testing/org.rmqtt.test.support</module>
     <module>org.rmqtt.api</module>
+    <module>platform/org.rmqtt.support</module>
     <module>platform/org.rmqtt.wire</module>
     <module>platform/org.rmqtt.state</module>
     <module>org.rmqtt.topic.tree</module>
@@ -69,7 +70,7 @@
     <module>platform/org.rmqtt.lib.ratis</module>
     <module>org.rmqtt.cluster.grpc</module>
     <module>org.rmqtt.cluster.raft</module>
-    <module>platform/org.rmqtt.mosquitto</module>
+    <module>extensions/operations/org.rmqtt.mosquitto</module>
     <module>run</module>
     <module>sdk/org.rmqtt.embedded</module>
     <module>sdk/org.rmqtt.embedded.plugins</module>

@@ -25,6 +25,7 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.runtime</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.console</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.config</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.support</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.shell</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.launcher</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.lib.grpc</artifactId><version>${project.version}</version></dependency>
@@ -264,7 +265,7 @@
                   <zipgroupfileset dir="${project.build.directory}/launcher" includes="*.jar"/>
                   <zipfileset dir="${project.build.directory}/export/rmqtt" includes="*.jar" prefix="bundles"/>
                   <zipfileset dir="${project.build.directory}/natives" prefix="bundles"/>
-                  <zipfileset file="${project.basedir}/../platform/org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
+                  <zipfileset file="${project.basedir}/../extensions/operations/org.rmqtt.mosquitto/target/org.rmqtt.mosquitto-${project.version}.jar" fullpath="bundles/mosquitto-import.jar"/>
                   <zipfileset file="${project.build.directory}/index" fullpath="bundles/index"/>
                 </jar>
               </target>

@@ -20,7 +20,7 @@
     <!-- All other compile-scope dependencies are shaded into the jar. Of the next three it includes only a part. -->
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.core</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage</artifactId><version>${project.version}</version></dependency>
-    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.config</artifactId><version>${project.version}</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions></dependency>
+    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.support</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.acl</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.auth.file</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.auth.http</artifactId><version>${project.version}</version></dependency>
@@ -93,7 +93,7 @@
               <excludes><exclude>org/rmqtt/core/**</exclude><exclude>META-INF/versions/**</exclude><exclude>module-info.class</exclude></excludes>
             </filter>
             <filter><artifact>org.rmqtt:org.rmqtt.session.storage</artifact><includes><include>OSGI-INF/*.xml</include></includes></filter>
-            <filter><artifact>org.rmqtt:org.rmqtt.config</artifact><includes><include>org/rmqtt/config/toml/**</include></includes></filter>
+            <filter><artifact>org.rmqtt:org.rmqtt.support</artifact><excludes><exclude>org/rmqtt/support/file/**</exclude><exclude>org/rmqtt/support/lock/**</exclude><exclude>org/rmqtt/support/log/**</exclude></excludes></filter>
           </filters>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">

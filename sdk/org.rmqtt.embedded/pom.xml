@@ -54,6 +54,7 @@
               <includes><include>**/*.class</include><include>META-INF/services/org.slf4j.*</include></includes>
               <excludes><exclude>META-INF/versions/**</exclude><exclude>module-info.class</exclude></excludes>
             </filter>
+            <filter><artifact>org.rmqtt:org.rmqtt.support</artifact><includes><include>org/rmqtt/support/file/**</include><include>org/rmqtt/support/lock/**</include></includes></filter>
           </filters>
           <transformers>
             <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer"/>

@@ -26,8 +26,6 @@
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.session.storage.redis</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.wire</artifactId><version>${project.version}</version></dependency>
     <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.topic.tree</artifactId><version>${project.version}</version><scope>test</scope></dependency>
-    <!-- what the journal in files has in its bundle -->
-    <dependency><groupId>org.rmqtt</groupId><artifactId>org.rmqtt.launcher</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.assertj</groupId><artifactId>assertj-core</artifactId><scope>test</scope></dependency>
   </dependencies>

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.security.SecureRandom;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 
 /**
  * The id of a node with {@code node.id = "auto"}: nine random digits, persisted in the file {@code node-id} of the data directory.

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.rmqtt.launcher.lock.FolderLock;
+import org.rmqtt.support.lock.FolderLock;
 
 /** Keeps a data folder for one node. */
 final class DataLock {

@@ -24,6 +24,7 @@ record ImportRequest(List<String> arguments) implements ToolRequest {
     private static final List<String> BUNDLES = List.of(
             "org.rmqtt.session.storage-",
             "org.rmqtt.api-",
+            "org.rmqtt.support-",
             "org.rmqtt.lib.toml-",
             "org.rmqtt.lib.crypto-",
             "org.rmqtt.wire-",

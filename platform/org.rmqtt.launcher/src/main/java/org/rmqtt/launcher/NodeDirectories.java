@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.config.toml.FileText;
-import org.rmqtt.config.toml.TomlText;
-import org.rmqtt.launcher.file.OwnerOnly;
+import org.rmqtt.support.file.OwnerOnly;
+import org.rmqtt.support.toml.FileText;
+import org.rmqtt.support.toml.TomlText;
 
 /**
  * The files and folders of a node.

@@ -42,7 +42,11 @@ record PasswdRequest(Path file, String user, boolean deletes) implements ToolReq
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {
         return new BundleClasses(List.of(
-                        "org.rmqtt.auth.file-", "org.rmqtt.api-", "org.rmqtt.lib.toml-", "org.rmqtt.lib.crypto-"))
+                        "org.rmqtt.auth.file-",
+                        "org.rmqtt.api-",
+                        "org.rmqtt.support-",
+                        "org.rmqtt.lib.toml-",
+                        "org.rmqtt.lib.crypto-"))
                 .run(
                         "org.rmqtt.auth.file.PasswdTool",
                         List.of(deletes ? "delete" : "set", file.toString(), user),

@@ -19,8 +19,8 @@ import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 import org.osgi.framework.startlevel.FrameworkStartLevel;
-import org.rmqtt.launcher.file.OwnerOnly;
 import org.rmqtt.launcher.startup.Preloader;
+import org.rmqtt.support.file.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,8 +15,8 @@ record StoreRequest(List<String> arguments) implements ToolRequest {
     private static final String TOOL = "org.rmqtt.session.storage.tool.StoreTool";
 
     /** The plug-in and what the tool uses. */
-    private static final List<String> BUNDLES =
-            List.of("org.rmqtt.session.storage-", "org.rmqtt.api-", "org.rmqtt.wire-", "protobuf-java-", "gson-");
+    private static final List<String> BUNDLES = List.of(
+            "org.rmqtt.session.storage-", "org.rmqtt.api-", "org.rmqtt.support-", "org.rmqtt.wire-", "protobuf-java-", "gson-");
 
     @Override
     public int send(Path dataDir, PrintStream out, PrintStream err) throws IOException {

@@ -23,7 +23,7 @@ import org.rmqtt.cluster.raft.formation.Identity;
 import org.rmqtt.cluster.raft.formation.IdentityFile;
 import org.rmqtt.cluster.raft.snapshot.SnapshotCheck;
 import org.rmqtt.cluster.raft.snapshot.SnapshotFile;
-import org.rmqtt.launcher.file.OwnerOnly;
+import org.rmqtt.support.file.OwnerOnly;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

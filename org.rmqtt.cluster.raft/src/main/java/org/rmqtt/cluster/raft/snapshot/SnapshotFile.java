@@ -20,7 +20,7 @@ import org.apache.ratis.util.MD5FileUtil;
 import org.rmqtt.api.cluster.NewerReleaseException;
 import org.rmqtt.api.cluster.StateMachine;
 import org.rmqtt.cluster.raft.disk.Disk;
-import org.rmqtt.launcher.file.OwnerOnly;
+import org.rmqtt.support.file.OwnerOnly;
 
 /**
  * One snapshot on disk: {@code RMQS}, a format version, the name of the compression, then the compressed stream. Ratis'

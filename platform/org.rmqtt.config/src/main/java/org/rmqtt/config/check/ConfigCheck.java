@@ -33,8 +33,8 @@ import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.load.Value;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.UsabilityCheck;
-import org.rmqtt.config.toml.TomlFile;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.TomlFile;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /** Prints what each key of a configuration does here, and what is wrong. */
 public final class ConfigCheck {

@@ -15,8 +15,8 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.rmqtt.api.config.ConfigScope;
 import org.rmqtt.api.config.SettingsLog.Entry;
-import org.rmqtt.config.toml.Canonical;
-import org.rmqtt.config.toml.StateFile;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.StateFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -42,7 +42,7 @@ import org.rmqtt.api.operation.AlarmSource;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Gatekeeper;
 import org.rmqtt.config.sync.NodeProperties;
-import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.support.toml.Canonical;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,7 +6,7 @@ import java.util.stream.Stream;
 import org.jetbrains.annotations.Nullable;
 import org.rmqtt.api.config.ClusterConfig;
 import org.rmqtt.api.config.SettingsLog.Change;
-import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.support.toml.Canonical;
 
 /**
  * A second entry in the Raft log for a key in a table, which says which table is meant. Its key depends on the table's names, so a

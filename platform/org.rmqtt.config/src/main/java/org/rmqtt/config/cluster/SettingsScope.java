@@ -15,7 +15,7 @@ import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.sync.NodeProperties;
-import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.support.toml.Canonical;
 
 /** The settings of all plug-ins, as {@code plug-in/key}. Thread-safe. */
 final class SettingsScope implements ConfigScope {

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import org.rmqtt.api.config.MoreKeys;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /** Converts a {@link MoreKeys.RuleList}. A file has a list of TOML values; Config Admin has each as a string in TOML syntax. */
 public final class RuleLists {

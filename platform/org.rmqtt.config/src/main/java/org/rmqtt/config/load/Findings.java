@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.rmqtt.config.load.Problem.Severity;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 /** What is found while a configuration is put together, in the order in which people read its sources. */
 final class Findings {

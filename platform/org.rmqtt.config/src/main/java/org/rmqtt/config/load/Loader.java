@@ -24,7 +24,7 @@ import org.rmqtt.config.key.SecurityTypos;
 import org.rmqtt.config.load.Findings.Where;
 import org.rmqtt.config.load.Problem.Severity;
 import org.rmqtt.config.load.Value.Source;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 /** The resolver: a pure function from all sources to the value and the source of each key. {@link Source} has the precedence. */
 public final class Loader {

@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import org.rmqtt.config.key.Catalog;
-import org.rmqtt.config.toml.Canonical;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /**
  * The run-time changes that no configuration file holds: secrets, keys that the environment or the command line sets, and keys of

@@ -9,7 +9,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
-import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.support.toml.Canonical;
 
 /**
  * Run-time changes of one PID, and the configured values that they were made on. Immutable.

@@ -2,7 +2,7 @@ package org.rmqtt.config.load;
 
 import java.util.List;
 import java.util.Map;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 /**
  * Everything that a configuration is made of.

@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
 import org.rmqtt.config.key.SecurityTypos;
 import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Sources;
-import org.rmqtt.config.toml.FileText;
-import org.rmqtt.config.toml.StateFile;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.FileText;
+import org.rmqtt.support.toml.StateFile;
+import org.rmqtt.support.toml.TomlFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -20,8 +20,8 @@ import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.TablePath;
 import org.rmqtt.config.load.Value;
-import org.rmqtt.config.toml.FileText;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.FileText;
+import org.rmqtt.support.toml.TomlFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -40,7 +40,7 @@ import org.rmqtt.config.key.InstalledBundle;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Problem;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

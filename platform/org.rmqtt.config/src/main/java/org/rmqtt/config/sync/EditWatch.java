@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,9 +12,9 @@ import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Value;
-import org.rmqtt.config.toml.Canonical;
-import org.rmqtt.config.toml.FileText;
-import org.rmqtt.config.toml.StateFile;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.FileText;
+import org.rmqtt.support.toml.StateFile;
 
 /** Converts the overlay and the file {@code secrets} of earlier releases to {@link Overrides}. A crash leaves it repeatable. */
 final class LegacyOverrides {

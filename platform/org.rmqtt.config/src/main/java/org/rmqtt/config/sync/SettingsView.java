@@ -17,7 +17,7 @@ import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.load.Loaded;
 import org.rmqtt.config.load.Paths;
 import org.rmqtt.config.load.Value;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /** Shows each key with its value, its source and the values that it overrides. Secrets are masked. */
 final class SettingsView {

@@ -25,7 +25,7 @@ import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
 import org.rmqtt.config.sync.ConfigFiles;
 import org.rmqtt.config.sync.UsabilityCheck;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 class ProductionChecklistTest {
     private static final String MAIN = "main";

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.config.KeyCatalog;
 import org.rmqtt.api.config.SettingsLog.Entry;
-import org.rmqtt.config.toml.Canonical;
+import org.rmqtt.support.toml.Canonical;
 
 /** Changes of different tables that were committed under the same index. */
 class MovedTablesTest {

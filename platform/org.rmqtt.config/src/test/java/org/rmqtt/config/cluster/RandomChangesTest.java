@@ -20,9 +20,9 @@ import java.util.function.BiConsumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.config.load.TablePath;
-import org.rmqtt.config.toml.Canonical;
-import org.rmqtt.config.toml.TomlFile;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.TomlFile;
+import org.rmqtt.support.toml.TomlLiteral;
 import org.rmqtt.test.support.Seeds;
 
 /** Compares random sequences of changes with a model in which each change sets its keys, and nothing else changes any. */

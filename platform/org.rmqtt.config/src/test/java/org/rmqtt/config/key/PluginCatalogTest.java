@@ -28,7 +28,7 @@ import org.rmqtt.config.load.Loader;
 import org.rmqtt.config.load.Overrides;
 import org.rmqtt.config.load.Problem;
 import org.rmqtt.config.load.Sources;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 class PluginCatalogTest {
     private static final String JAR = "org.rmqtt.some-1.jar";

@@ -7,7 +7,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.config.key.TestCatalog;
-import org.rmqtt.config.toml.TomlFile;
+import org.rmqtt.support.toml.TomlFile;
 
 /** A listener with TLS waits for its certificate, but one with half of it is a mistake that health is to show. */
 class SecureListenerTest {

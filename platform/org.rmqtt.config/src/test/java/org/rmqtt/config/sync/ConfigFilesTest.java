@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 
 class ConfigFilesTest {
     @TempDir

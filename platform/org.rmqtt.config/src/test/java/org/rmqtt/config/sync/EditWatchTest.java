@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 
 class EditWatchTest {
     private static final Path MAIN = Path.of("/rmqtt.toml");

@@ -6,7 +6,7 @@ import java.security.SecureRandom;
 import java.util.Calendar;
 import javax.xml.parsers.ParserConfigurationException;
 import javax.xml.parsers.SAXParserFactory;
-import org.rmqtt.launcher.log.LineLayout;
+import org.rmqtt.support.log.LineLayout;
 import org.slf4j.LoggerFactory;
 import org.xml.sax.InputSource;
 import org.xml.sax.SAXException;

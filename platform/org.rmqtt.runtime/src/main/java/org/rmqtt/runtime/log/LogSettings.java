@@ -27,7 +27,7 @@ import org.osgi.service.metatype.annotations.Option;
 import org.rmqtt.api.config.Settings;
 import org.rmqtt.api.config.Takes;
 import org.rmqtt.api.config.ValueType;
-import org.rmqtt.launcher.log.LineLayout;
+import org.rmqtt.support.log.LineLayout;
 import org.slf4j.LoggerFactory;
 
 /** RMQTT's section {@code log}, applied to Logback. All keys are live. */

@@ -6,8 +6,8 @@ import java.util.Map;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.api.config.Finding;
 import org.rmqtt.api.config.KeySchema;
-import org.rmqtt.config.toml.TomlFile;
-import org.rmqtt.config.toml.TomlLiteral;
+import org.rmqtt.support.toml.TomlFile;
+import org.rmqtt.support.toml.TomlLiteral;
 
 /** Converts a plug-in's TOML to component properties. An unknown key is an error, because nobody reads the log of a test. */
 final class PluginSettings {

@@ -225,13 +225,13 @@ class ArchitectureIT {
     }
 
     @Test
-    void theConfigurationBundleDependsOnTheApiOnly() {
+    void theConfigurationBundleDependsOnTheApiAndTomlSupportOnly() {
         noClasses()
                 .that()
                 .resideInAPackage("org.rmqtt.config..")
                 .should()
                 .dependOnClassesThat()
-                .haveNameMatching("org\\.rmqtt\\.(?!(api|config)\\.).*")
+                .haveNameMatching("org\\.rmqtt\\.(?!(api|config|support.toml)\\.).*")
                 .check(ALL);
     }
 
@@ -274,10 +274,11 @@ class ArchitectureIT {
         "topic.tree.., ''",
         "dashboard.., ''",
         "wire.., ''",
+        "support.., ''",
         "state.., wire",
         "core.., state|wire",
         "cluster.grpc.., ''",
-        "cluster.raft.., launcher.file|lib.ratis",
+        "cluster.raft.., support.file|lib.ratis",
         "http.api.., ''",
         "message.storage.., session.storage|wire",
         "bridge, bridge.settings|expression",
@@ -294,13 +295,16 @@ class ArchitectureIT {
                 .check(ALL);
     }
 
+    /** An update would fix only one of the copies. The launcher and the tests of the framework are no shipped bundles. */
     @Test
-    void noBundleCopiesTheCoreOrTheTopicTree() throws IOException {
+    void noBundleCopiesThePackagesOfAnotherModule() throws IOException {
         for (Path module : SourceTree.modules()) {
             Path bnd = module.resolve("bnd.bnd");
-            assertThat(Files.exists(bnd) ? Files.readAllLines(bnd) : List.<String>of())
-                    .as("%s", bnd)
-                    .noneMatch(line -> line.matches("-conditionalpackage.*org.rmqtt.(core|state|topic).*"));
+            if (Files.exists(bnd) && !module.toString().matches(".*(launcher|framework.test)")) {
+                assertThat(Files.readAllLines(bnd))
+                        .as("%s", bnd)
+                        .noneMatch(line -> line.matches("-conditionalpackage.*org.rmqtt.*"));
+            }
         }
     }
 

@@ -34,8 +34,8 @@ import org.rmqtt.api.config.ValueType;
 import org.rmqtt.config.key.Catalog;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
-import org.rmqtt.config.toml.TomlFile;
 import org.rmqtt.itest.fixture.BrokerProcess;
+import org.rmqtt.support.toml.TomlFile;
 import org.rmqtt.test.support.SourceTree;
 
 /**

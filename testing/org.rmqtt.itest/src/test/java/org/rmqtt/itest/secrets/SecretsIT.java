@@ -24,12 +24,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rmqtt.api.config.DeclaredKey;
 import org.rmqtt.config.key.PluginCatalog;
 import org.rmqtt.config.key.Section;
-import org.rmqtt.config.toml.TomlFile;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.BrokerProcess;
 import org.rmqtt.itest.fixture.Certificates;
 import org.rmqtt.itest.fixture.Console;
 import org.rmqtt.itest.fixture.Peer;
+import org.rmqtt.support.toml.TomlFile;
 import org.rmqtt.test.support.Ports;
 import org.rmqtt.test.support.Seeds;
 

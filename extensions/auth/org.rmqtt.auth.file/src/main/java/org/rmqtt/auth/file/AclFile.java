@@ -14,7 +14,7 @@ import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.Template;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 
 /** Mosquitto's {@code acl_file}. Immutable. */
 final class AclFile {

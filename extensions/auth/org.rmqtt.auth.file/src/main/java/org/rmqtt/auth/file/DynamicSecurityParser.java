@@ -30,8 +30,8 @@ import org.rmqtt.auth.file.DynamicSecurity.Access;
 import org.rmqtt.auth.file.DynamicSecurity.Account;
 import org.rmqtt.auth.file.DynamicSecurity.Acl;
 import org.rmqtt.auth.file.DynamicSecurity.Role;
-import org.rmqtt.auth.hash.HashKind;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.toml.FileText;
 
 /** Reads {@code dynamic-security.json}. Where Mosquitto skips an invalid entry, this rejects the file: the entry might deny something. */
 final class DynamicSecurityParser {

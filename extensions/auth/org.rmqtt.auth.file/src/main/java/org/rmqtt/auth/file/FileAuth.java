@@ -49,7 +49,7 @@ import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.Verdict;
 import org.rmqtt.api.security.support.SecurityServices;
 import org.rmqtt.api.security.support.SlowChecks;
-import org.rmqtt.auth.hash.HashKind;
+import org.rmqtt.support.hash.HashKind;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

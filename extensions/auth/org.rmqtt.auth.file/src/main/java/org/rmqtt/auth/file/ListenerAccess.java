@@ -19,7 +19,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.Authorizer;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Verdict;
-import org.rmqtt.auth.hash.HashKind;
+import org.rmqtt.support.hash.HashKind;
 
 /** One {@code [[listeners]]} table, which gives its listeners the access control of a Mosquitto listener. Thread-safe. */
 final class ListenerAccess {

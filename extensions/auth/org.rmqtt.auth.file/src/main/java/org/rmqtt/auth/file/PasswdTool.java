@@ -10,7 +10,7 @@ import java.io.PrintStream;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Objects;
-import org.rmqtt.auth.hash.HashKind;
+import org.rmqtt.support.hash.HashKind;
 
 /** {@code rmqttd passwd}. */
 public final class PasswdTool {

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 import org.rmqtt.api.config.OwnerFile;
 import org.rmqtt.api.config.WholeFile;
 import org.rmqtt.api.mqtt.Topics;
-import org.rmqtt.auth.hash.HashKind;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.toml.FileText;
 
 /** A file of {@code name:hash} lines. An edit leaves comments, other lines, encoding and line ends as they are. Calls block. */
 record PasswordFile(Path path) {

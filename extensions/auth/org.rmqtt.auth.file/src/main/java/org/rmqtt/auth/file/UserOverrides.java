@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import org.rmqtt.auth.hash.HashKind;
-import org.rmqtt.config.toml.Canonical;
-import org.rmqtt.config.toml.StateFile;
+import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.toml.Canonical;
+import org.rmqtt.support.toml.StateFile;
 
 /**
  * The changes to users that a read-only password file cannot hold. Each stays in force until the user's line in that file is

@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 
 /** A file that is read again when it changes. Not thread-safe; calls block. */
 final class WatchedFile {

@@ -13,7 +13,7 @@ import org.rmqtt.api.overload.ClientSource;
 import org.rmqtt.api.overload.PendingResult;
 import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.support.SlowChecks;
-import org.rmqtt.auth.hash.HashKind;
+import org.rmqtt.support.hash.HashKind;
 
 class PasswordVerifierTest {
     private static final int DEVICES = 1000;

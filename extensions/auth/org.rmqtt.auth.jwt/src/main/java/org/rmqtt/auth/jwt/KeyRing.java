@@ -23,7 +23,7 @@ import org.rmqtt.api.config.ConfigValues;
 import org.rmqtt.api.http.HostAlias;
 import org.rmqtt.api.http.HttpCalls;
 import org.rmqtt.api.tls.ClientTls;
-import org.rmqtt.config.toml.FileText;
+import org.rmqtt.support.toml.FileText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -10,7 +10,7 @@ import org.rmqtt.api.security.AuthDecision;
 import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.api.security.Grant;
 import org.rmqtt.api.security.support.Grants;
-import org.rmqtt.auth.hash.HashKind;
+import org.rmqtt.support.hash.HashKind;
 
 /**
  * What the database says of one user.

@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.rmqtt.api.config.Directories;
-import org.rmqtt.launcher.file.OwnerOnly;
-import org.rmqtt.launcher.lock.FolderLock;
+import org.rmqtt.support.file.OwnerOnly;
+import org.rmqtt.support.lock.FolderLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

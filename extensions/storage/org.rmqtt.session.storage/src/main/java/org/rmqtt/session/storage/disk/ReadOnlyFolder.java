@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
-import org.rmqtt.launcher.lock.FolderLock;
+import org.rmqtt.support.lock.FolderLock;
 
 /**
  * A folder of which nothing is changed, whatever is asked for: for those who only look. Nobody else uses it meanwhile, unless it

@@ -11,11 +11,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import org.rmqtt.api.config.WholeFile;
-import org.rmqtt.launcher.file.OwnerOnly;
 import org.rmqtt.session.storage.BackupCommand;
 import org.rmqtt.session.storage.disk.DiskFolder;
 import org.rmqtt.session.storage.disk.JournalFiller;
 import org.rmqtt.session.storage.disk.OfflineJournal;
+import org.rmqtt.support.file.OwnerOnly;
 import org.rmqtt.wire.KeptProto;
 
 /**

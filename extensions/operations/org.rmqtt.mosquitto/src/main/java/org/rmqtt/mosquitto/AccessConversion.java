@@ -1,0 +1,215 @@
+package org.rmqtt.mosquitto;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jetbrains.annotations.Nullable;
+import org.rmqtt.auth.file.TopicAccess;
+import org.rmqtt.support.hash.HashKind;
+import org.rmqtt.support.toml.FileText;
+
+/** Converts the access control of each listener into a table of {@code rmqtt-auth-file}, and copies its files. */
+final class AccessConversion {
+    private static final int MAX_BYTES = 32 << 20;
+
+    private final MosquittoConfig config;
+    private final Output output;
+
+    /** The names of the copies, by kind and by original. */
+    private final Map<String, Map<Path, String>> copies = new HashMap<>();
+
+    private final Map<Long, TopicAccess> accessByPort = new HashMap<>();
+    private final StringBuilder tables = new StringBuilder();
+
+    AccessConversion(MosquittoConfig config, Output output) {
+        this.config = config;
+        this.output = output;
+    }
+
+    /**
+     * Adds the table of a listener.
+     *
+     * @param disable gets each plug-in because of which the listener must not be opened, with the reason
+     */
+    void add(Section listener, String name, long port, BiConsumer<Option, String> disable) throws IOException {
+        Section security = config.securityOf(listener);
+        Optional<Option> passwords = security.get("password_file");
+        Optional<Option> acl = security.get("acl_file");
+        Optional<Option> dynamic = dynamicSecurity(listener, disable);
+        TomlText toml = new TomlText()
+                .set("names", List.of(name))
+                .setIf("password_file", copy(passwords, "passwd"))
+                .setIf("acl_file", copy(acl, "acl"))
+                .setIf("dynamic_security_file", copy(dynamic, "dynamic-security.json"))
+                .setIf("mount_point", listener.get("mount_point").map(Option::value))
+                .setIf("clientid_prefix", config.global.get("clientid_prefixes").map(Option::value))
+                .setIf(
+                        "use_username_as_clientid",
+                        listener.get("use_username_as_clientid").map(Option::flag))
+                .setIf(
+                        "allow_zero_length_clientid",
+                        security.get("allow_zero_length_clientid").map(Option::flag))
+                .setIf("retain_available", config.global.get("retain_available").map(Option::flag))
+                .setIf("socket_domain", listener.get("socket_domain").map(option -> option.oneOf("ipv4", "ipv6")))
+                .setIf("max_payload_size", config.global.number(0, 268_435_455, "message_size_limit"));
+        tables.append("\n[[listeners]]\n").append(toml);
+        accessByPort.put(
+                port,
+                TopicAccess.read(
+                        acl.map(Option::path).orElse(null),
+                        dynamic.map(Option::path).orElse(null)));
+        if ((acl.isPresent() || dynamic.isPresent()) && config.global.flag("check_retain_source", true)) {
+            output.notes.add("a retained message stays when its publisher loses write access (check_retain_source)");
+        }
+    }
+
+    /** The option that names the listener's {@code dynamic-security.json}. */
+    private Optional<Option> dynamicSecurity(Section listener, BiConsumer<Option, String> disable) {
+        listener.all("plugin_use").forEach(option -> disable.accept(option, "not supported"));
+        Optional<Option> found = Optional.empty();
+        for (Option plugin : Stream.concat(
+                        config.global.all("global_plugin").stream(),
+                        config.securityOf(listener).all("plugin", "auth_plugin").stream())
+                .toList()) {
+            if (!isDynamicSecurity(plugin)) {
+                disable.accept(plugin, "of Mosquitto's plug-ins, only dynamic security is supported");
+                continue;
+            }
+            found = Optional.of(fileOf(plugin));
+            if (config.plugins.keySet().stream()
+                            .filter(AccessConversion::isDynamicSecurity)
+                            .map(each -> fileOf(each).path())
+                            .distinct()
+                            .count()
+                    > 1) {
+                disable.accept(
+                        plugin,
+                        "Mosquitto 2.0 mixes the users of several such files, and here each listener has only its own");
+            }
+            output.notes.add(
+                    plugin.describe("mosquitto_ctrl cannot change users and roles; edit the copy of the file"));
+            output.notes.add("a shared subscription needs access to its filter alone, or an ACL that names $share");
+        }
+        return found;
+    }
+
+    private static boolean isDynamicSecurity(Option plugin) {
+        return plugin.value().matches("(.*[/\\\\])?mosquitto_dynamic_security\\.\\w+");
+    }
+
+    private Option fileOf(Option plugin) {
+        return config.plugins
+                .getOrDefault(plugin, new Section())
+                .get("plugin_opt_config_file", "auth_opt_config_file")
+                .orElseThrow(() -> plugin.invalid("plugin_opt_config_file is missing"));
+    }
+
+    /** Returns the name of the copy. The second file of a kind gets a number in front. */
+    private Optional<String> copy(Optional<Option> named, String kind) throws IOException {
+        if (named.isEmpty()) {
+            return Optional.empty();
+        }
+        Option option = named.get();
+        Path path = option.path();
+        Map<Path, String> names = copies.computeIfAbsent(kind, any -> new HashMap<>());
+        if (!names.containsKey(path)) {
+            if (!Files.isRegularFile(path) || !Files.isReadable(path) || Files.size(path) > MAX_BYTES) {
+                throw option.invalid(path + " is not a readable file of at most 32 MB");
+            }
+            String name = names.isEmpty() ? kind : (names.size() + 1) + "-" + kind;
+            names.put(path, name);
+            FileText text = FileText.of(Files.readAllBytes(path));
+            List<String> lines = new ArrayList<>(List.of(text.text().split("\n", -1)));
+            if (kind.equals("passwd")) {
+                reviewPasswords(path, lines);
+            } else if (kind.equals("acl")) {
+                reviewAcl(path, lines);
+            }
+            output.files.put(name, text.with(String.join("\n", lines)).bytes());
+        }
+        return Optional.ofNullable(names.get(path));
+    }
+
+    /** Of two lines for one user, Mosquitto uses the last, and {@code rmqtt-auth-file} the first. */
+    private void reviewPasswords(Path path, List<String> lines) {
+        Set<String> users = new HashSet<>();
+        for (int i = lines.size() - 1; i >= 0; i--) {
+            String line = lines.get(i).strip();
+            String place = path + ":" + (i + 1) + ": ";
+            String[] fields = line.split(":", -1);
+            if (line.isEmpty() || line.startsWith("#")) {
+                continue;
+            }
+            if (fields.length < 2 || FileText.isForeign(fields[0]) || !isMosquittoHash(fields[1].strip())) {
+                output.omissions.add(
+                        place + "not a user name in UTF-8 with a hash of mosquitto_passwd; it admits no one");
+                lines.set(i, "# " + lines.get(i));
+            } else if (!users.add(fields[0].strip())) {
+                output.notes.add(place + "commented out, because a later line has the same user");
+                lines.set(i, "# " + lines.get(i));
+            }
+        }
+    }
+
+    private static boolean isMosquittoHash(String hash) {
+        try {
+            return Set.of(HashKind.PBKDF2, HashKind.SALTED_SHA512, HashKind.ARGON2)
+                    .contains(HashKind.of(hash));
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
+
+    private void reviewAcl(Path path, List<String> lines) {
+        for (int i = 0; i < lines.size(); i++) {
+            String line = lines.get(i).strip();
+            if (line.matches("(topic|pattern) +(read|write|readwrite|deny)\\t[^ ]+")) {
+                output.omissions.add(path + ":" + (i + 1)
+                        + ": commented out; Mosquitto takes the access and the tab for a part of the topic");
+                lines.set(i, "# " + lines.get(i));
+            } else if (line.matches("pattern\\s.*%[cu].*")) {
+                output.notes.add(path + ": a pattern grants nothing to a client id or user name that contains /");
+            }
+        }
+    }
+
+    void finish() {
+        output.files.putIfAbsent("passwd", new byte[0]);
+        TomlText others = new TomlText().set("password_file", "passwd");
+        if (output.files.containsKey("acl")) {
+            others.set("acl_file", "acl");
+        }
+        output.plugin(
+                "rmqtt-auth-file",
+                "# A listener with a table uses only the files that its table names. Others use these.\n" + others
+                        + tables);
+        output.plugin(
+                "rmqtt-acl",
+                new TomlText()
+                        .set("disconnect_if_pub_rejected", false)
+                        .set(
+                                "rules",
+                                List.of(
+                                        List.of("allow", "all", "publish", List.of("$SYS/broker/connection/+/state")),
+                                        List.of("deny", "all", "publish", List.of("$SYS/#")),
+                                        List.of("allow", "all"))));
+    }
+
+    /** Mosquitto withholds a retained message if its publisher may no longer publish it. */
+    boolean deliversRetained(long port, String clientId, @Nullable String username, String topic) {
+        TopicAccess own = accessByPort.get(port);
+        return clientId.isEmpty()
+                || !config.global.flag("check_retain_source", true)
+                || (own == null ? accessByPort.values().stream() : Stream.of(own))
+                        .allMatch(access -> access.mayPublish(clientId, username, topic));
+    }
+}

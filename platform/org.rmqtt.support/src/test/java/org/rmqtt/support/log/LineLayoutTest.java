@@ -1,0 +1,58 @@
+package org.rmqtt.support.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.LoggingEvent;
+import org.junit.jupiter.api.Test;
+
+class LineLayoutTest {
+    private static String line(String message, Object... values) {
+        return line(null, message, values);
+    }
+
+    private static String line(Throwable thrown, String message, Object... values) {
+        LoggingEvent event = new LoggingEvent(
+                LineLayoutTest.class.getName(),
+                new LoggerContext().getLogger("org.rmqtt.Some"),
+                Level.INFO,
+                message,
+                thrown,
+                values);
+        String line = new LineLayout(7).doLayout(event);
+        assertThat(line).endsWith(System.lineSeparator());
+        return line.substring(
+                line.indexOf("INFO"), line.length() - System.lineSeparator().length());
+    }
+
+    @Test
+    void itNamesLevelNodeAndLogger() {
+        assertThat(line("client {} is refused", "größe")).isEqualTo("INFO  [7] Some client größe is refused");
+        assertThat(line(null)).isEqualTo("INFO  [7] Some null");
+    }
+
+    @Test
+    void aClientCannotWriteALineOfTheLog() {
+        assertThat(line("client {} is refused", "a\n2026-01-01 00:00:00.000 INFO  all is well"))
+                .isEqualTo("INFO  [7] Some client a\n  2026-01-01 00:00:00.000 INFO  all is well is refused");
+    }
+
+    @Test
+    void norDoesItByWayOfAnException() {
+        Exception thrown = new IllegalStateException("a\n2026", new IllegalArgumentException("b\u001b"));
+        assertThat(line(thrown, "failed"))
+                .startsWith("INFO  [7] Some failed\njava.lang.IllegalStateException: a\n  2026\n\tat org.rmqtt.")
+                .contains("\n  Caused by: java.lang.IllegalArgumentException: b\\x1b\n\t");
+    }
+
+    @Test
+    void controlCharactersAreWrittenAsNumbers() {
+        assertThat(line("{}", "\u001b[2J\r\u0085\t.")).isEqualTo("INFO  [7] Some \\x1b[2J\\x0d\\x85\t.");
+    }
+
+    @Test
+    void linesThatAreIndentedStayAsTheyAre() {
+        assertThat(line("RMQTT\n  tcp\n")).isEqualTo("INFO  [7] Some RMQTT\n  tcp");
+    }
+}
