@@ -277,7 +277,7 @@ final class Suspects {
         untried.addAll(rejected);
         List<Parcel> next = new ArrayList<>();
         for (Parcel parcel : untried) {
-            parcel.isAlone = policy.hasEvidenceAgainst(parcel.attempts) || parcel.attempts.isBlamed();
+            parcel.isAlone = policy.isAccused(parcel.attempts);
             parcel.isTrial = false;
             parcel.rejection = parcel.isAlone ? parcel.rejection : null;
             if (parcel.load.isQueued() && parcel.load.move(parcel, Stage.HELD, Stage.UNSENT)) {

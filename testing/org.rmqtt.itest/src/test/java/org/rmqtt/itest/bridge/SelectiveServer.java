@@ -73,6 +73,10 @@ final class SelectiveServer implements AutoCloseable {
         String payload = ISO_8859_1.decode(body).toString();
         if (payload.equals(ignored)) {
             ignoredIds.add(id);
+            if (qos == 2 && ignoredIds.size() == 1) {
+                // the late reply to a repeated PUBREL of the identifier's previous message acknowledges nothing
+                answer(PUBCOMP, id);
+            }
         } else {
             accepted.add(payload);
             answer(qos == 1 ? PUBACK : PUBREC, id);

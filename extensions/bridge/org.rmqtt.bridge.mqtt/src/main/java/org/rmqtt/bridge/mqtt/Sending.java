@@ -154,9 +154,15 @@ final class Sending {
         flights.values().removeIf(flight -> flight.parcel.isSettled() && !flight.mayBeOpen());
         for (Flight flight : flights.values()) {
             if (flight.parcel.isSettled()) {
-                channel.writeAndFlush(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
+                release(flight);
             }
         }
+        channel.flush();
+    }
+
+    private void release(Flight flight) {
+        flight.isReleased = true;
+        channel.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
     }
 
     /** A new message under an identifier that is still open there would be taken for a repeat, and lost. */
@@ -350,13 +356,17 @@ final class Sending {
             if (type == MqttMessageType.PUBCOMP && leftovers > 0) {
                 mayHaveLeftovers = --leftovers > 0;
             }
+        } else if (type == MqttMessageType.PUBCOMP && !flight.isReleased) {
+            LOG.debug(
+                    "Bridge {} ignores a late PUBCOMP for the reused packet identifier {}",
+                    site.name(),
+                    flight.packetId);
+        } else if (type == MqttMessageType.PUBREC && code < ReasonCode.UNSPECIFIED_ERROR.value()) {
+            release(flight);
         } else if (flight.parcel.isSettled()) {
             flights.remove(flight.packetId);
         } else if (code >= ReasonCode.UNSPECIFIED_ERROR.value()) {
             refused(flight, code, Packets.words(code, answer.properties()));
-        } else if (type == MqttMessageType.PUBREC) {
-            flight.isReleased = true;
-            channel.write(Packets.answer(MqttMessageType.PUBREL, flight.packetId));
         } else {
             land(flight).delivered();
         }
