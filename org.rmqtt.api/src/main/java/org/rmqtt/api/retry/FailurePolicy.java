@@ -138,8 +138,8 @@ public final class FailurePolicy {
 
     private long successes;
     private int workingReceivers;
-    /** Whether, and when last, a message has succeeded after a failure. */
-    private boolean hasRecovered;
+    /** Whether a message has recently succeeded after a failure. The outage may return: a rate limit is a series of short ones. */
+    private boolean mayRelapse;
 
     private long recoveredAt;
     private boolean isUnreliable;
@@ -184,8 +184,9 @@ public final class FailurePolicy {
 
     /** The receiver has accepted a message. */
     public void succeeded(Attempts message, Receiver receiver, long now) {
-        // only a success ends this, or it could end during an outage
+        // only a success ends these, or they could end during an outage
         isUnreliable &= now - unreliableUntil < 0;
+        mayRelapse &= now - recoveredAt < memory;
         if (isAccused(message) && message.strikes > 0) {
             unreliable(now);
             raiseMargin(message.strikes, now);
@@ -195,7 +196,7 @@ public final class FailurePolicy {
         succeededSequence = Math.max(succeededSequence, message.sequence);
         if (message.failures > 0) {
             message.streak.wasOutage = true;
-            hasRecovered = true;
+            mayRelapse = true;
             recoveredAt = now;
         }
         streak = new Streak();
@@ -272,16 +273,11 @@ public final class FailurePolicy {
                 || message.strikes >= STRIKE_FACTOR * maxFailures + margin(now)
                 || (counts
                         && !isUnreliable
-                        && (maxFailures == 2 || !mayRelapse(now))
+                        && (maxFailures == 2 || !mayRelapse)
                         && confirms(receiver, message, maxFailures));
         receiver.hasFailed = true;
         receiver.successesAtFailure = successes;
         return isDeadLetter ? Verdict.DEAD_LETTER : Verdict.RETRY;
-    }
-
-    /** A rate limit is a series of short outages. */
-    private boolean mayRelapse(long now) {
-        return hasRecovered && now - recoveredAt < memory;
     }
 
     /** If a message crashes each consumer, only new ones are left to confirm it. They may be broken, so they must outweigh all other failures. */

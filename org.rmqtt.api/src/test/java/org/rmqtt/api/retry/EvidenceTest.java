@@ -34,6 +34,24 @@ class EvidenceTest {
     }
 
     @Test
+    void anOutageThatReturnsMakesNoDeadLetterHoweverLongItLasts() {
+        Attempts recovered = send(new Attempts());
+        fail(recovered);
+        policy.succeeded(send(recovered), receiver, 0);
+        Attempts good = send(new Attempts());
+        fail(good);
+        policy.succeeded(send(new Attempts()), receiver, 0);
+
+        for (long now = 0; now < 600_000; now += 30_000) {
+            policy.started(good, receiver, now);
+            assertThat(policy.failed(good, receiver, 5, now)).as("at %d", now).isEqualTo(Verdict.RETRY);
+        }
+
+        policy.succeeded(send(new Attempts()), receiver, 600_000);
+        assertThat(policy.failed(send(good), receiver, 5, 600_000)).isEqualTo(Verdict.DEAD_LETTER);
+    }
+
+    @Test
     void aWindowThatFailsAtOnceCostsOneBackoffAndBlamesNoMessage() {
         List<Attempts> window =
                 Stream.generate(() -> send(new Attempts())).limit(64).toList();
