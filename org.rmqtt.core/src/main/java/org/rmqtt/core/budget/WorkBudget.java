@@ -83,7 +83,8 @@ public final class WorkBudget {
         spent += steps;
         if (spent >= nextClockCheck) {
             nextClockCheck = spent + quantum;
-            isOverdue = isEndScheduled && env.nanoTime() - startNanos >= ROUND_NANOS;
+            isOverdue =
+                    (isEndScheduled && env.nanoTime() - startNanos >= ROUND_NANOS) || isOtherLoopBehind.getAsBoolean();
             scheduleEnd();
         }
     }

@@ -4,6 +4,7 @@ import java.util.Arrays;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.rmqtt.api.mqtt.Message;
+import org.rmqtt.core.budget.HandoffWindow;
 import org.rmqtt.core.budget.Steps;
 import org.rmqtt.core.journal.PendingMessage;
 import org.rmqtt.core.memory.Holder;
@@ -23,6 +24,7 @@ final class Outbox {
 
     private final LoopDelivery source;
     private final LoopDelivery target;
+    private final HandoffWindow window;
     private final AtomicInteger underWay = new AtomicInteger();
     private final AtomicLong bytesUnderWay = new AtomicLong();
 
@@ -36,20 +38,10 @@ final class Outbox {
     private int size;
     private long bytes;
 
-    /** The steps of all messages that were ever added. */
-    private long addedSteps;
-
-    /** Those that the target has delivered; confined to the target. */
-    private long openedSteps;
-
-    /** Those after which the target has polled for input. Earlier credit would let the source prolong the target's turn. */
-    private volatile long creditedSteps;
-
-    private boolean isCreditScheduled;
-
     Outbox(LoopDelivery source, LoopDelivery target) {
         this.source = source;
         this.target = target;
+        this.window = new HandoffWindow(target.env(), target.loop(), target.budget());
     }
 
     /**
@@ -80,23 +72,12 @@ final class Outbox {
 
     /** Records what the last message costs the target. */
     void addSteps(long steps) {
-        addedSteps += Steps.PACKET + steps;
+        window.add(Steps.PACKET + steps);
     }
 
-    /** Whether the target has more than a round of work from this source. */
+    /** Whether the target has enough work from this source for its next turn. */
     boolean isBehind() {
-        return addedSteps - creditedSteps > source.budget().roundSteps();
-    }
-
-    private void opened(long steps) {
-        openedSteps = steps;
-        if (!isCreditScheduled && openedSteps - creditedSteps >= target.budget().quantum()) {
-            isCreditScheduled = true;
-            target.loop().afterInput(() -> {
-                isCreditScheduled = false;
-                creditedSteps = openedSteps;
-            });
-        }
+        return window.isFull();
     }
 
     LoopDelivery target() {
@@ -110,7 +91,7 @@ final class Outbox {
     }
 
     private void handOver() {
-        Batch batch = new Batch(this, messages, destinations, indexes, kept, size, bytes, addedSteps);
+        Batch batch = new Batch(this, messages, destinations, indexes, kept, size, bytes, window.addedSteps());
         underWay.addAndGet(size);
         bytesUnderWay.addAndGet(bytes);
         source.memory().handover().add(bytes);
@@ -134,7 +115,7 @@ final class Outbox {
             long bytes,
             long addedSteps) {
         void open() {
-            box.opened(addedSteps);
+            box.window.opened(addedSteps);
             for (int i = 0; i < size; i++) {
                 box.target.accept(messages[i], destinations[i], indexes[i], kept == null ? null : kept[i]);
             }

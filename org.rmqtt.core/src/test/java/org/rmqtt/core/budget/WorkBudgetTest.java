@@ -73,6 +73,17 @@ class WorkBudgetTest {
     }
 
     @Test
+    void workForALoopThatIsBehindYieldsEarly() {
+        WorkAccount account = new WorkAccount(budget);
+        account.charge(budget.quantum());
+        assertThat(account.isExhausted()).isFalse();
+
+        isOtherLoopBehind = true;
+        account.charge(budget.quantum());
+        assertThat(account.isExhausted()).isTrue();
+    }
+
+    @Test
     void anAddressWithManyConnectionsDoesNotDelayAnotherOne() {
         for (int i = 0; i < 100; i++) {
             suspended("a", "greedy" + i, budget.roundSteps());
