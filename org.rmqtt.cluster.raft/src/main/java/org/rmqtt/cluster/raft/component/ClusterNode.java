@@ -45,6 +45,7 @@ import org.rmqtt.cluster.raft.server.RatisLoader;
 import org.rmqtt.cluster.raft.server.ReadIndex;
 import org.rmqtt.cluster.raft.server.Replica;
 import org.rmqtt.cluster.raft.server.StatusReader;
+import org.rmqtt.cluster.raft.server.StorageMove;
 import org.rmqtt.cluster.raft.server.Submitter;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
 import org.slf4j.Logger;
@@ -82,8 +83,10 @@ public final class ClusterNode implements AutoCloseable {
     private final RestartTurn turn = new RestartTurn();
     private final LongAdder starts = new LongAdder();
     private final QuorumWatch quorum = new QuorumWatch();
-    /** The wanted settings; a running server may still have earlier ones. */
+    /** The wanted settings, with the storage directory that has the files; a running server may still have earlier ones. */
     private volatile RaftSettings settings;
+    /** Differs from that of the settings until the files have been moved. */
+    private volatile Path wantedStorage;
     /** Changed only by {@link #transition}. */
     private volatile ServerState state = new Unloaded();
 
@@ -112,6 +115,7 @@ public final class ClusterNode implements AutoCloseable {
             Services services,
             IntConsumer exit) {
         this.settings = settings;
+        wantedStorage = settings.storage();
         this.services = services;
         network = new NetworkHolder(networks, services, answerers());
         replica = new Replica(machine);
@@ -197,6 +201,7 @@ public final class ClusterNode implements AutoCloseable {
         if (state instanceof Unloaded) {
             load();
         }
+        moveStorage();
         // new security settings wait for the restart of the server
         if (!(state instanceof Running current)
                 || current.server()
@@ -207,7 +212,7 @@ public final class ClusterNode implements AutoCloseable {
             network.closeIfOutdated(settings);
         }
         network.open(settings, identity().clusterText());
-        if (settings.discovery() != null && !isMovingStorage() && !discover()) {
+        if (settings.discovery() != null && !discover()) {
             return;
         }
         if (state instanceof Running running) {
@@ -279,8 +284,31 @@ public final class ClusterNode implements AutoCloseable {
     }
 
     private boolean isMovingStorage() {
-        return state instanceof Running running
-                && !running.server().settings().storage().equals(settings.storage());
+        return !wantedStorage.equals(settings.storage());
+    }
+
+    /** The files go along, because a {@link RestartTurn} cannot rule out that a majority of the nodes changes its directory at once. */
+    private void moveStorage() {
+        if (!isMovingStorage() || !(state instanceof Stopped)) {
+            return;
+        }
+        Path from = settings.storage();
+        try {
+            StorageMove.run(from, wantedStorage);
+        } catch (IOException e) {
+            LOG.error(
+                    "Failed to move the Raft storage to {}: {}. This node continues with {}; correct storage.dir before it restarts",
+                    wantedStorage,
+                    e.toString(),
+                    from);
+            wantedStorage = from;
+            return;
+        }
+        settings = settings.withStorage(wantedStorage);
+        if (discovery != null) {
+            discovery.storageMoved(wantedStorage);
+        }
+        LOG.info("Moved the Raft storage from {} to {}", from, wantedStorage);
     }
 
     /** The other nodes already dial the new address, so the quorum gains nothing if this one waits for its turn. */
@@ -297,11 +325,10 @@ public final class ClusterNode implements AutoCloseable {
 
     private void restart() throws IOException {
         closeServer();
-        if (state instanceof Stopped stopped) {
-            network.closeIfOutdated(settings);
-            network.open(settings, stopped.identity().clusterText());
-            start();
-        }
+        moveStorage();
+        network.closeIfOutdated(settings);
+        network.open(settings, identity().clusterText());
+        start();
     }
 
     /** Updates the address lists; returns whether the node has found its cluster. */
@@ -603,18 +630,19 @@ public final class ClusterNode implements AutoCloseable {
             if (wanted.discovery() == null) {
                 closeDiscovery();
             }
-            settings = discovery == null ? wanted : discovery.complete(wanted);
+            wantedStorage = wanted.storage();
+            if (isMovingStorage() && state instanceof Damaged) {
+                LOG.warn(
+                        "Leaving the damaged Raft storage in {}; this node rejoins the cluster from {}",
+                        before.storage(),
+                        wantedStorage);
+                closeDiscovery();
+                transition(new Unloaded());
+            }
+            RaftSettings next = state instanceof Unloaded ? wanted : wanted.withStorage(before.storage());
+            settings = discovery == null ? next : discovery.complete(next);
             network.update(
                     settings, state instanceof Loaded loaded ? loaded.identity().clusterText() : "");
-            if (!before.storage().equals(wanted.storage())) {
-                LOG.warn(
-                        "Raft storage.dir changed from {} to {}; this node rejoins the cluster from the new directory",
-                        before.storage(),
-                        wanted.storage());
-                if (state instanceof Stopped || state instanceof Damaged) {
-                    unload();
-                }
-            }
             if (before.discovery() == null && wanted.discovery() == null) {
                 membership.difference(
                         before.membership().peers(), wanted.membership().peers());
@@ -623,14 +651,8 @@ public final class ClusterNode implements AutoCloseable {
         });
     }
 
-    private void unload() {
-        closeDiscovery();
-        transition(new Unloaded());
-    }
-
     private void closeServer() {
         if (state instanceof Running running) {
-            boolean isMoving = isMovingStorage();
             transition(new Stopped(running.identity()));
             try {
                 RatisLoader.call(() -> {
@@ -639,9 +661,6 @@ public final class ClusterNode implements AutoCloseable {
                 });
             } catch (IOException e) {
                 LOG.warn("Raft server did not shut down cleanly: {}", e.getMessage());
-            }
-            if (isMoving) {
-                unload();
             }
         }
     }
@@ -667,6 +686,7 @@ public final class ClusterNode implements AutoCloseable {
                 ? running.server().terminated()
                 : CompletableFuture.completedFuture(null);
         closeServer();
+        moveStorage();
         transition(new Closed(terminated));
         Threads.end(snapshots);
         replica.end();

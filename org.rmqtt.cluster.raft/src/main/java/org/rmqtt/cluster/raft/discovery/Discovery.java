@@ -33,9 +33,9 @@ public final class Discovery implements AutoCloseable {
     private static final long STEADY_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long EXPLAIN_NANOS = TimeUnit.SECONDS.toNanos(15);
 
-    private final Path storage;
     private final ThreadFactory threads;
     private final NodeDirectory directory = new NodeDirectory();
+    private Path storage;
     private DiscoverySettings settings;
     private SeedResolver seeds;
     private DiscoveryFile file;
@@ -64,6 +64,11 @@ public final class Discovery implements AutoCloseable {
             LOG.warn("Replacing the corrupt discovery file in {}; discovery.seeds locates the other nodes", storage);
         }
         store(stored.orElse(new DiscoveryFile(Bootstrap.newBallot(identity), List.of())));
+    }
+
+    /** Its file has been moved to another storage directory. */
+    public void storageMoved(Path newStorage) {
+        storage = newStorage;
     }
 
     /** Why the Raft server must not start yet; empty if it may. */

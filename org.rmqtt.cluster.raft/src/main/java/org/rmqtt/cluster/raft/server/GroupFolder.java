@@ -7,7 +7,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.protocol.RaftPeer;
@@ -54,21 +53,23 @@ public final class GroupFolder {
      */
     public static void copy(Path storage, UUID from, Identity to, RaftNode.Peer self, TermIndex last)
             throws IOException {
-        Path old = logs(storage).resolve(from.toString());
         Path made = begin(storage, to);
-        try (Stream<Path> files = Files.walk(old)) {
-            for (Path file : (Iterable<Path>) files::iterator) {
-                Path target = made.resolve(old.relativize(file).toString());
-                if (Files.isDirectory(file)) {
-                    Files.createDirectories(target);
-                } else if (!file.getFileName().toString().equals(DiskCheck.LOCK)) {
-                    Files.copy(file, target);
-                    Disk.REAL.force(target);
-                }
-            }
-        }
+        copyContent(logs(storage).resolve(from.toString()), made);
         makeSoleMember(made, RaftNode.peer(self.id(), self.address(), self.priority()), last);
         finish(storage, made, to);
+    }
+
+    /** Durably copies the files of a closed server into an existing directory. */
+    static void copyContent(Path from, Path to) throws IOException {
+        for (Path file : Folders.list(from)) {
+            Path target = to.resolve(file.getFileName().toString());
+            if (Files.isDirectory(file)) {
+                copyContent(file, Files.createDirectory(target));
+            } else if (!file.getFileName().toString().equals(DiskCheck.LOCK)) {
+                Disk.REAL.force(Files.copy(file, target));
+            }
+        }
+        Disk.REAL.force(to);
     }
 
     /**

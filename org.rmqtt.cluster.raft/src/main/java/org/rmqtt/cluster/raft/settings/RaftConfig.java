@@ -412,7 +412,7 @@ public @interface RaftConfig {
     @AttributeDefinition(
             name = "Raft storage directory",
             description = "Directory for the Raft log, the vote and snapshots. If empty, `raft` in the data directory"
-                    + " is used. Changing it makes the node rejoin the cluster.")
+                    + " is used. Changing it on a running node moves the files.")
     @Takes(change = "Raft restarts")
     String storage_dir() default "";
 

@@ -150,6 +150,11 @@ public record RaftSettings(
         return discovery == null ? network.peers().addresses().get(nodeId) : discovery.bind(discovery.nodePort());
     }
 
+    /** The same settings with another storage directory. */
+    public RaftSettings withStorage(Path directory) {
+        return new RaftSettings(nodeId, directory, network, membership, submit, raft, snapshots, health, discovery);
+    }
+
     /** The same settings with the nodes that discovery has found. */
     public RaftSettings withPeers(Peers nodes, Peers raftPeers) {
         return new RaftSettings(
