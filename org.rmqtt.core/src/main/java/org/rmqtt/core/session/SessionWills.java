@@ -11,6 +11,7 @@ import org.rmqtt.core.delivery.DelayedMessages;
 import org.rmqtt.core.delivery.PacedTasks;
 import org.rmqtt.core.delivery.Ticket;
 import org.rmqtt.core.log.WillPublisher;
+import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.state.Obligation;
 
@@ -54,23 +55,31 @@ public final class SessionWills implements WillPublisher {
             loop().execute(accepted);
             return;
         }
+        ClientInfo publisher =
+                Tenant.localView(client == null ? BrokerMessages.unconnected(will.clientId(), false) : client);
         PacedTasks paced = session.context().delivery().paced();
         BrokerMessages.intercept(
                 session.context(),
-                Tenant.localView(client == null ? BrokerMessages.unconnected(will.clientId(), false) : client),
+                publisher,
                 local,
                 message -> paced.execute(
                         session.client(),
                         () -> route(
+                                publisher,
                                 tenant == null ? message : Objects.requireNonNullElse(tenant.mount(message), stored),
                                 delayed,
                                 accepted)),
                 reason -> loop().execute(accepted));
     }
 
-    private void route(Message will, DelayedTopic delayed, Runnable accepted) {
+    private void route(ClientInfo publisher, Message will, DelayedTopic delayed, Runnable accepted) {
         LoopContext context = session.context();
         Message message = context.services().hooks().addressed(will);
+        if (ReservedAddresses.refusal(context.services().hooks(), publisher, message) != null) {
+            context.counters().add(Counter.DROPPED_REFUSED);
+            loop().execute(accepted);
+            return;
+        }
         DelayedMessages.Outcome outcome = delayed == null
                 ? DelayedMessages.Outcome.PUBLISH_NOW
                 : BrokerMessages.delay(context, message, delayed.seconds(), null, accepted);

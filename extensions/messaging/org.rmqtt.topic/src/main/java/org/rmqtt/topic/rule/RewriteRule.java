@@ -7,6 +7,7 @@ import java.util.Arrays;
 import org.rmqtt.api.config.Table;
 import org.rmqtt.api.mqtt.Topics;
 import org.rmqtt.api.security.ClientInfo;
+import org.rmqtt.api.tenant.Tenant;
 
 /** One rule of {@code rmqtt-topic-rewrite}. Its expression takes linear time whatever a client sends. Thread-safe. */
 public final class RewriteRule {
@@ -41,10 +42,21 @@ public final class RewriteRule {
         return source;
     }
 
-    /** What becomes of a topic or filter; null if a group or a name is missing. The client may be null. */
+    /** What becomes of a topic or filter; null if a group or a name is missing, or a group leads to a reserved topic. The client may be null. */
     public String apply(ClientInfo client, String topic) {
         String[] groups = groups(topic);
-        return destination.fill(client, group -> group < groups.length ? groups[group] : null);
+        String rewritten = destination.fill(client, group -> group < groups.length ? groups[group] : null);
+        return rewritten != null && isChosenByBridge(client, topic, rewritten) ? null : rewritten;
+    }
+
+    /** No access rule checks the result for a bridge, so a group must not choose a reserved topic. The core guards those of tenants. */
+    private boolean isChosenByBridge(ClientInfo client, String topic, String rewritten) {
+        return destination.beginsWithGroup()
+                && rewritten.startsWith("$")
+                && !topic.startsWith("$")
+                && !Tenant.isMounted(rewritten)
+                && client != null
+                && client.connection().isInner();
     }
 
     private String[] groups(String topic) {

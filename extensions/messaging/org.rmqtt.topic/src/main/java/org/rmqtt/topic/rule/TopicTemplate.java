@@ -16,6 +16,7 @@ final class TopicTemplate {
 
     private final Template template;
     private final boolean beginsWithName;
+    private final boolean beginsWithGroup;
 
     /**
      * Reads a text.
@@ -25,12 +26,17 @@ final class TopicTemplate {
     TopicTemplate(String text, boolean hasGroups) {
         template = new Template(text, hasGroups ? NAMES_AND_GROUPS : NAMES);
         beginsWithName = text.startsWith("${");
+        beginsWithGroup = hasGroups && text.matches("(?s)\\$[1-9].*");
         String sample =
                 template.fill(placeholder -> placeholder.matches("\\$(\\{clientid}|\\{username}|\\d+)") ? "1" : null);
         if (sample == null || TopicFilter.parse(sample).isEmpty()) {
             throw new IllegalArgumentException(
                     "it must be a topic or filter, which may contain ${clientid} and ${username}");
         }
+    }
+
+    boolean beginsWithGroup() {
+        return beginsWithGroup;
     }
 
     /**

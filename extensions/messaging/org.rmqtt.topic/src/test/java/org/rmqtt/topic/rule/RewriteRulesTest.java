@@ -3,6 +3,8 @@ package org.rmqtt.topic.rule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -10,6 +12,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.rmqtt.api.config.KeySchema;
+import org.rmqtt.api.connection.ConnectionInfo;
+import org.rmqtt.api.connection.ConnectionPolicy;
+import org.rmqtt.api.mqtt.MqttVersion;
+import org.rmqtt.api.security.ClientInfo;
 import org.rmqtt.topic.TopicRewrite;
 
 class RewriteRulesTest {
@@ -25,6 +31,10 @@ class RewriteRulesTest {
                     "rules." + i + ".dest_topic",
                     "to"));
         }
+        return read(properties);
+    }
+
+    private static RewriteRules read(Map<String, Object> properties) {
         return new RewriteRules(KeySchema.of(TopicRewrite.Config.class)
                 .read(properties)
                 .usable()
@@ -38,6 +48,27 @@ class RewriteRulesTest {
                                 .forTopic(topic))
                         .map(RewriteRule::source))
                 .isEqualTo(Optional.ofNullable(source));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "inner, $1, raw/$SYS/a,",
+        "inner, $1, raw/a, a",
+        "inner, $app/$1, raw/a, $app/a",
+        "tcp.external, $1, raw/$SYS/a, $SYS/a"
+    })
+    void aGroupLeadsUnderDollarOnlyWhereAccessRulesCheckTheResult(
+            String listener, String destination, String topic, String expected) {
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 1);
+        ConnectionInfo connection = new ConnectionInfo(listener, address, address, null, ConnectionPolicy.DEFAULT);
+        RewriteRules rules = read(Map.of(
+                "rules.0.action", "publish",
+                "rules.0.source_topic_filter", "raw/#",
+                "rules.0.regex", "^raw/(.+)$",
+                "rules.0.dest_topic", destination));
+
+        assertThat(rules.forTopic(topic).apply(new ClientInfo("c", null, MqttVersion.V5, false, connection), topic))
+                .isEqualTo(expected);
     }
 
     @Test
