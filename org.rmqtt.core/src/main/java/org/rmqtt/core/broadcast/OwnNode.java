@@ -80,7 +80,8 @@ record OwnNode(
                 false,
                 client.maxQueue(),
                 0,
-                client.ownership());
+                client.ownership(),
+                client.lastConnect());
     }
 
     /** The filters of such a client. */

@@ -288,7 +288,8 @@ final class SessionTaker implements SessionFetcher {
                                 false,
                                 described.maxQueue(),
                                 host.env().currentTimeMillis(),
-                                described.ownership()));
+                                described.ownership(),
+                                described.lastConnect()));
                     })
                     .thenAcceptAsync(
                             reply -> {

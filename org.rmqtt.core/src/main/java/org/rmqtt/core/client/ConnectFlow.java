@@ -28,6 +28,7 @@ import org.rmqtt.core.memory.StateWeight;
 import org.rmqtt.core.memory.Weight;
 import org.rmqtt.core.metrics.Counter;
 import org.rmqtt.core.session.EarlierMessages;
+import org.rmqtt.core.session.LastConnects;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.session.SessionFetcher;
 import org.rmqtt.core.session.SessionServices;
@@ -38,6 +39,7 @@ import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
 import org.rmqtt.state.InboxPlace;
 import org.rmqtt.state.InnerIds;
+import org.rmqtt.state.LastConnect;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -449,7 +451,8 @@ final class ConnectFlow {
                 + (exists
                         ? willBytes
                         : StateWeight.SESSION
-                                + StateWeight.client(info.clientId(), check.sessionExpirySeconds() > 0, willBytes));
+                                + StateWeight.client(info.clientId(), check.sessionExpirySeconds() > 0, willBytes)
+                                + StateWeight.lastConnect(lastConnect().size()));
         boolean fits = exists ? budget.reserveToResume(bytes, will != null) : budget.reserve(bytes);
         return fits ? bytes : -1;
     }
@@ -469,7 +472,18 @@ final class ConnectFlow {
                 client.context().env().currentTimeMillis(),
                 services.cluster().inboxes().silentNodes(),
                 Claimants.of(info, inherited == null || inherited.allowsAll()),
-                fence);
+                fence,
+                lastConnect());
+    }
+
+    private LastConnect lastConnect() {
+        return expirySeconds() == 0 || connection.info().isInner()
+                ? LastConnect.NONE
+                : LastConnects.of(
+                        info,
+                        connect.cleanStart(),
+                        check.keepAliveSeconds(),
+                        client.context().env().currentTimeMillis());
     }
 
     boolean resumes() {

@@ -47,7 +47,8 @@ final class Imports {
                     returning,
                     client.maxQueue(),
                     nowMillis,
-                    client.ownership());
+                    client.ownership(),
+                    client.lastConnect());
         }
     }
 

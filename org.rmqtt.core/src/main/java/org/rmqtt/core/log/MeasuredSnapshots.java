@@ -32,6 +32,7 @@ final class MeasuredSnapshots {
                 client.getClientId(),
                 client.getExpirySeconds() > 0,
                 client.getWill().getSerializedSize());
+        bytes += StateWeight.lastConnect(client.getLastConnect().getSerializedSize());
         for (int i = 0; i < client.getSubscriptionsCount(); i++) {
             bytes += StateWeight.newSubscription(client.getSubscriptions(i).getText());
         }

@@ -25,7 +25,8 @@ final class Rebase {
                     c.timeMillis(),
                     List.of(),
                     c.claimant(),
-                    c.seenIndex());
+                    c.seenIndex(),
+                    c.lastConnect());
         } else if (command instanceof Command.Subscribe c) {
             return new Command.Subscribe(node, c.clientId(), epoch, c.number(), c.filters(), c.report());
         } else if (command instanceof Command.Unsubscribe c) {

@@ -41,6 +41,9 @@ public final class StateWeight {
     private static final int TLS = 2000;
     private static final int CLIENT = 300;
 
+    /** The object and the array around the stored form of a last CONNECT. */
+    private static final int LAST_CONNECT = 36;
+
     /** The expiry of a persistent session, and its replica or its journal entry. */
     private static final int PERSISTENCE = 400;
 
@@ -59,6 +62,11 @@ public final class StateWeight {
     /** What every node of a Raft cluster holds of a client, without its subscriptions. */
     public static int client(String clientId, boolean isPersistent, int willBytes) {
         return withCopy(CLIENT + characters(clientId) + willBytes) + (isPersistent ? PERSISTENCE : 0);
+    }
+
+    /** What every node holds of the last CONNECT of a persistent session, by the size of its stored form. */
+    public static int lastConnect(int storedBytes) {
+        return storedBytes == 0 ? 0 : withCopy(LAST_CONNECT + storedBytes);
     }
 
     /** The names that a session holds for its last connection. */

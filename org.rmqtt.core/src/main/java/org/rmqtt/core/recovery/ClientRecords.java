@@ -3,6 +3,7 @@ package org.rmqtt.core.recovery;
 import org.rmqtt.api.journal.JournalRecord;
 import org.rmqtt.api.packet.Will;
 import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.LastConnect;
 import org.rmqtt.state.Obligation;
 import org.rmqtt.state.Ownership;
 import org.rmqtt.state.Subscription;
@@ -27,7 +28,8 @@ final class ClientRecords {
                 client.expirySeconds(),
                 client.maxQueue(),
                 client.will(),
-                client.ownership());
+                client.ownership(),
+                client.lastConnect());
     }
 
     private record OfClient(
@@ -38,7 +40,8 @@ final class ClientRecords {
             long expirySeconds,
             int maxQueue,
             Will will,
-            Ownership ownership)
+            Ownership ownership,
+            LastConnect lastConnect)
             implements JournalRecord {
         @Override
         public byte[] bytes() {
@@ -55,12 +58,15 @@ final class ClientRecords {
             if (!ownership.equals(Ownership.NONE)) {
                 proto.setOwnership(ownership.encode());
             }
+            if (lastConnect.isKnown()) {
+                proto.setLastConnect(lastConnect.proto());
+            }
             return KeptProto.newBuilder().setClient(proto).build().toByteArray();
         }
 
         @Override
         public int weight() {
-            return 100 + clientId.length() + weightOf(will);
+            return 100 + clientId.length() + weightOf(will) + lastConnect.size();
         }
     }
 

@@ -20,7 +20,9 @@ final class RecordWeights {
             case CLIENT -> {
                 pinned = record.getClient().getWill().getSerializedSize();
                 state += StateWeight.SESSION
-                        + StateWeight.client(record.getClient().getClientId(), true, (int) pinned);
+                        + StateWeight.client(record.getClient().getClientId(), true, (int) pinned)
+                        + StateWeight.lastConnect(
+                                record.getClient().getLastConnect().getSerializedSize());
             }
             case SUBSCRIPTION ->
                 state += StateWeight.newSubscription(

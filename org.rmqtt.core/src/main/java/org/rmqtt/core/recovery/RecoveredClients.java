@@ -19,6 +19,7 @@ import org.rmqtt.core.delivery.MessageNumbers;
 import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.Command.NodeRef;
+import org.rmqtt.state.LastConnect;
 import org.rmqtt.state.Ownership;
 import org.rmqtt.wire.FilterProto;
 import org.rmqtt.wire.KeptClientProto;
@@ -193,7 +194,8 @@ final class RecoveredClients {
                 false,
                 proto.getMaxQueue(),
                 now,
-                Ownership.decode(proto.getOwnership()));
+                Ownership.decode(proto.getOwnership()),
+                LastConnect.of(proto.getLastConnect()));
     }
 
     /** A will that no return of its client discards: it is what a connection leaves that is no more. */
@@ -215,7 +217,8 @@ final class RecoveredClients {
                         false,
                         0,
                         now,
-                        Ownership.NONE));
+                        Ownership.NONE,
+                        LastConnect.NONE));
         state.apply(index + 1, new Command.Disconnected(self, id, index, 0, true, now));
     }
 

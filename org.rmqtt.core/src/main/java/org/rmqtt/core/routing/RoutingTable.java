@@ -321,6 +321,7 @@ public final class RoutingTable implements StateObserver {
         homes.put(client.clientId(), nodeOf(client));
         int bytes = StateWeight.client(
                 client.clientId(), client.expirySeconds() > 0, client.will() == null ? 0 : Weight.of(client.will()));
+        bytes += StateWeight.lastConnect(client.lastConnect().size());
         if (client.expirySeconds() > 0 && client.epoch() < BrokerState.FIRST_STANDALONE_INDEX) {
             bytes += StateWeight.REPLICATED_SESSION;
         }

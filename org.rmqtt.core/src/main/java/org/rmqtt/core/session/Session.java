@@ -30,6 +30,9 @@ import org.rmqtt.core.routing.LocalSubscription;
 import org.rmqtt.core.routing.Recipient;
 import org.rmqtt.core.routing.Share;
 import org.rmqtt.core.topic.DirectTopics;
+import org.rmqtt.state.ClientRecord;
+import org.rmqtt.state.LastConnect;
+import org.rmqtt.wire.LastConnectProto;
 
 /**
  * The session of one client on this node, MQTT 5.0 section 4.1. It belongs to one loop for its whole life; a connection
@@ -394,9 +397,17 @@ public final class Session implements LocalClient {
         return client;
     }
 
-    /** The same, with a placeholder if the client has had no connection to this process. */
+    /** The same, from the shared state if the client has not connected to this session object. */
     public ClientInfo knownClient() {
-        return client() == null ? BrokerMessages.unconnected(clientId(), false) : client();
+        if (client != null) {
+            return client;
+        }
+        ClientRecord record = record();
+        return LastConnects.client(clientId, (record == null ? LastConnect.NONE : record.lastConnect()).proto());
+    }
+
+    private ClientRecord record() {
+        return context.delivery().routing().client(clientId);
     }
 
     /** The authenticators say something else of the connected client. */
@@ -409,11 +420,14 @@ public final class Session implements LocalClient {
         return (int) (context.env().currentTimeMillis() / 1000);
     }
 
-    /** What an operator sees of the session; null once it has ended or before its first CONNACK. */
+    /** What an operator sees of the session; null once it has ended, and while its first CONNECT on this node is in progress. */
     ClientView view() {
         SessionConnection current = connection;
-        if (isEnded() || client == null) {
+        if (isEnded()) {
             return null;
+        }
+        if (client == null) {
+            return restoredView();
         }
         long expirySeconds = leaving == null ? 0 : leaving.expirySeconds();
         return new ClientView(
@@ -432,6 +446,31 @@ public final class Session implements LocalClient {
                 outbound.maxQueued(),
                 outbound.inflight(),
                 current == null ? 0 : client.connection().policy().delivery().maxInflight());
+    }
+
+    /** After a restart or a move, only the shared state knows the client. */
+    private ClientView restoredView() {
+        ClientRecord record = record();
+        if (record == null || record.isOnline()) {
+            return null;
+        }
+        LastConnectProto last = record.lastConnect().proto();
+        return new ClientView(
+                LastConnects.client(clientId, last),
+                false,
+                last.getCleanStart(),
+                last.getSessionPresent(),
+                last.getKeepAliveSeconds(),
+                record.expirySeconds(),
+                millis(createdSeconds),
+                last.getConnectedSeconds() * 1000,
+                record.timeMillis() / 1000 * 1000,
+                "unknown",
+                record.subscriptionCount(),
+                outbound.queued(),
+                outbound.maxQueued(),
+                outbound.inflight(),
+                0);
     }
 
     /** Made with the first message that is dropped. */

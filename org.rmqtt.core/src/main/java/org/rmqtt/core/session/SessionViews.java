@@ -37,7 +37,7 @@ public final class SessionViews {
         this.visitor = visitor;
     }
 
-    /** The view of one session; null once it has ended or before its first CONNACK. */
+    /** The view of one session; null if {@link Session#view} is. */
     public static CompletionStage<ClientView> of(Session session) {
         CompletableFuture<ClientView> view = new CompletableFuture<>();
         session.loop().execute(() -> view.complete(session.view()));

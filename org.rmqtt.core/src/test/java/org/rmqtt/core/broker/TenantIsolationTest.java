@@ -3,6 +3,7 @@ package org.rmqtt.core.broker;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
 import static org.rmqtt.api.mqtt.QoS.AT_LEAST_ONCE;
 import static org.rmqtt.test.support.Await.until;
 
@@ -132,6 +133,23 @@ class TenantIsolationTest {
         expect(own, "old/1=queued", "old/2=live");
         publish(neighbour, "b/c/3", "m");
         expect(neighbour, "old/3=m");
+    }
+
+    @Test
+    void anOfflineSessionIsListedWithItsTenantAndUserAfterACrash() throws IOException {
+        addRules();
+        connect("a", new TestClient("c").withUsername("ada"), "old/+");
+
+        journal = journal.crash();
+        node.close();
+        start();
+
+        assertThat(new NodeRuntime(node.broker)
+                        .clients(view -> true, 10)
+                        .toCompletableFuture()
+                        .join())
+                .extracting("client.clientId", "client.username", "connected", "subscriptions")
+                .containsExactly(tuple("$tenant/a/c", "ada", false, 1));
     }
 
     private void addRules() {

@@ -75,6 +75,7 @@ final class TestClient {
     private boolean isClean;
     private MqttVersion version = MqttVersion.V3_1_1;
     private Will will;
+    private String username;
     private Line line;
 
     /** A message that this client has published; released when PUBREC has come. */
@@ -118,6 +119,11 @@ final class TestClient {
         return this;
     }
 
+    TestClient withUsername(String name) {
+        username = name;
+        return this;
+    }
+
     /** Connects to a broker; completes with whether the session was there, or fails if the broker refuses. */
     synchronized CompletableFuture<Boolean> connect(Broker broker, SessionLoop loop) {
         Line fresh = new Line(loop);
@@ -125,7 +131,7 @@ final class TestClient {
         isDeaf = false;
         loop.execute(() -> {
             fresh.handler = broker.gate().open(fresh);
-            fresh.handler.onPacket(new Connect(version, id, isClean, 0, null, null, will, PropertySet.NONE));
+            fresh.handler.onPacket(new Connect(version, id, isClean, 0, username, null, will, PropertySet.NONE));
         });
         return fresh.connected;
     }

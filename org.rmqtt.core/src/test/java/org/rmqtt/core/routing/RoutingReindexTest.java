@@ -14,6 +14,7 @@ import org.rmqtt.state.BrokerState;
 import org.rmqtt.state.Claimant;
 import org.rmqtt.state.Command;
 import org.rmqtt.state.CommandReply;
+import org.rmqtt.state.LastConnect;
 import org.rmqtt.state.StateObserver;
 import org.rmqtt.topic.tree.TopicTrees;
 
@@ -44,7 +45,18 @@ class RoutingReindexTest {
     void theNewIndexHasTheSameRoutes() {
         Command.NodeRef node = ((CommandReply.Up) apply(new Command.NodeUp(2, 2, 1, BrokerState.LEVEL, 0))).node();
         apply(new Command.Claim(
-                node, "c", 1, true, 0, null, 10, 0, List.of(), new Claimant(1, Claimant.Takeover.SHARE), 0));
+                node,
+                "c",
+                1,
+                true,
+                0,
+                null,
+                10,
+                0,
+                List.of(),
+                new Claimant(1, Claimant.Takeover.SHARE),
+                0,
+                LastConnect.NONE));
         List<Command.Filter> filters = Stream.of("a/b", "a/+", "$share/g/a/#", "other")
                 .map(text -> new Command.Filter(
                         TopicFilter.parse(text).orElseThrow(), SubscriptionOptions.of(QoS.AT_MOST_ONCE)))

@@ -127,7 +127,9 @@ public final class AllNodes {
                         view.client().clientId(),
                         view.connected() ? "connected" : "away",
                         view.client().connection().remoteText(),
-                        view.client().version().toString(),
+                        view.connectedMillis() == 0
+                                ? ""
+                                : view.client().version().toString(),
                         view.client().username(),
                         view.subscriptions(),
                         view.queueMessages(),

@@ -24,10 +24,11 @@ public final class ClientRecord {
 
     // changes with the connection
     volatile boolean online;
-    long expirySeconds;
+    volatile long expirySeconds;
     int maxQueue;
     Will will;
-    long timeMillis;
+    volatile long timeMillis;
+    volatile LastConnect lastConnect = LastConnect.NONE;
 
     volatile InboxPlace inbox;
     Ownership ownership = Ownership.NONE;
@@ -79,7 +80,7 @@ public final class ClientRecord {
         return online;
     }
 
-    /** The session expiry interval in seconds; 0xFFFFFFFF for never. */
+    /** The session expiry interval in seconds; 0xFFFFFFFF for never. Any thread. */
     public long expirySeconds() {
         return expirySeconds;
     }
@@ -89,7 +90,7 @@ public final class ClientRecord {
         return maxQueue;
     }
 
-    /** When the record changed between online and offline, wall clock milliseconds. */
+    /** When the record changed between online and offline, wall clock milliseconds; any thread. */
     public long timeMillis() {
         return timeMillis;
     }
@@ -114,6 +115,11 @@ public final class ClientRecord {
         return ownership;
     }
 
+    /** What operators see of the last CONNECT; any thread. */
+    public LastConnect lastConnect() {
+        return lastConnect;
+    }
+
     /** Notes the heap that the read model has charged for this record, and returns the previous value; no part of the state. */
     public int exchangeWeight(int newWeight) {
         int previous = weight;
@@ -134,12 +140,19 @@ public final class ClientRecord {
         copy.timeMillis = timeMillis;
         copy.inbox = inbox;
         copy.ownership = ownership;
+        copy.lastConnect = lastConnect;
         return copy;
     }
 
     /** The subscriptions in the order in which they were made. */
     public Collection<Subscription> subscriptions() {
         return subscriptions == null ? List.of() : subscriptions;
+    }
+
+    /** The number of subscriptions, without the {@linkplain Subscription#NOTE notes}; any thread. */
+    public int subscriptionCount() {
+        SubscriptionSet current = subscriptions;
+        return current == null ? 0 : current.sizeWithoutNotes();
     }
 
     /** The subscription with this filter text, or null. */

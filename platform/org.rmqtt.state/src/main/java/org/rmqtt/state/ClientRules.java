@@ -69,6 +69,10 @@ final class ClientRules {
         client.maxQueue = command.maxQueue();
         client.will = command.will();
         client.timeMillis = command.timeMillis();
+        // a node that claims a session only to transfer it is no client
+        if (command.lastConnect().isKnown() || !command.claimant().equals(Claimant.NONE)) {
+            client.lastConnect = present ? command.lastConnect().withSessionPresent() : command.lastConnect();
+        }
         if (present) {
             inboxes.claimed(client, old, command.silent());
         } else {
@@ -145,6 +149,7 @@ final class ClientRules {
         client.maxQueue = command.maxQueue();
         client.timeMillis = command.sinceMillis();
         client.ownership = data.recordsIdentities() ? command.ownership() : Ownership.NONE;
+        client.lastConnect = command.lastConnect();
         data.place(client, null);
         inboxes.enlist(client);
         importWill(client, command, willIsUnsent);

@@ -88,6 +88,7 @@ public sealed interface Command {
      * @param silent nodes that the submitter does not hear: if it keeps a copy of the inbox itself, theirs count no longer
      * @param claimant who the client is
      * @param seenIndex the claim is refused if the client has been claimed after this index; 0 makes it unconditional
+     * @param lastConnect what operators see of this CONNECT
      */
     record Claim(
             NodeRef origin,
@@ -100,7 +101,8 @@ public sealed interface Command {
             long timeMillis,
             List<Long> silent,
             Claimant claimant,
-            long seenIndex)
+            long seenIndex,
+            LastConnect lastConnect)
             implements FromNode, Timed {
         /** A claim of a node that hears all others, which leaves the ownership of the session as it is. */
         public Claim(
@@ -123,7 +125,8 @@ public sealed interface Command {
                     timeMillis,
                     List.of(),
                     Claimant.NONE,
-                    0);
+                    0,
+                    LastConnect.NONE);
         }
     }
 
@@ -167,6 +170,7 @@ public sealed interface Command {
      * @param returning the node was declared down while it had this connection, so its will may have been sent
      * @param maxQueue as in {@link Claim}
      * @param ownership which identity holds the session
+     * @param lastConnect as in {@link Claim}
      */
     record Import(
             NodeRef origin,
@@ -181,7 +185,8 @@ public sealed interface Command {
             boolean returning,
             int maxQueue,
             long timeMillis,
-            Ownership ownership)
+            Ownership ownership,
+            LastConnect lastConnect)
             implements FromNode, Timed {}
 
     /** A session ends because an operator says so. */

@@ -154,6 +154,9 @@ public final class CommandCodec {
         if (command.will() != null) {
             proto.setWill(WireMessages.encode(command.will()));
         }
+        if (command.lastConnect().isKnown()) {
+            proto.setLastConnect(command.lastConnect().proto());
+        }
         return proto.build();
     }
 
@@ -172,6 +175,9 @@ public final class CommandCodec {
         }
         if (!command.ownership().equals(Ownership.NONE)) {
             proto.setOwnership(command.ownership().encode());
+        }
+        if (command.lastConnect().isKnown()) {
+            proto.setLastConnect(command.lastConnect().proto());
         }
         command.filters().forEach(each -> proto.addFilters(WireMessages.encode(each.filter(), each.options())));
         return proto.build();
@@ -253,7 +259,8 @@ public final class CommandCodec {
                 time,
                 List.copyOf(proto.getSilentList()),
                 new Claimant(proto.getIdentity(), Claimant.Takeover.values()[proto.getTakeoverValue()]),
-                proto.getSeenIndex());
+                proto.getSeenIndex(),
+                LastConnect.of(proto.getLastConnect()));
     }
 
     private static List<Command.Inbox> inboxesOf(List<InboxProto> protos) {
@@ -301,7 +308,8 @@ public final class CommandCodec {
                 proto.getReturning(),
                 proto.getMaxQueue(),
                 time,
-                Ownership.decode(proto.getOwnership()));
+                Ownership.decode(proto.getOwnership()),
+                LastConnect.of(proto.getLastConnect()));
     }
 
     static List<Command.Filter> filters(List<FilterProto> protos) throws InvalidProtocolBufferException {

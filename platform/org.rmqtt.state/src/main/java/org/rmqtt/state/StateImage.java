@@ -193,6 +193,9 @@ public final class StateImage implements AutoCloseable {
         if (!client.ownership.equals(Ownership.NONE)) {
             proto.setOwnership(client.ownership.encode());
         }
+        if (client.lastConnect.isKnown()) {
+            proto.setLastConnect(client.lastConnect.proto());
+        }
         if (client.inbox != null) {
             proto.setInbox(InboxPlaceProto.newBuilder()
                     .setId(client.inbox.id())

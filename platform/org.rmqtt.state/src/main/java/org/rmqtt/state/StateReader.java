@@ -100,6 +100,7 @@ final class StateReader {
         client.epoch = proto.getEpoch();
         client.connectionId = proto.getConnectionId();
         client.ownership = Ownership.decode(proto.getOwnership());
+        client.lastConnect = LastConnect.of(proto.getLastConnect());
         client.claimReply = proto.getImported()
                 ? new CommandReply.Imported(proto.getClaimedEpoch(), proto.getPreviousOwner(), proto.getImportedFrom())
                 : new CommandReply.Claimed(

@@ -21,6 +21,7 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
     private int end;
     private int size;
     private int textLength;
+    private int notes;
 
     /**
      * The places in {@link #slots} by hash, each plus one, below as many bits of the hash as there is room for, so that
@@ -31,6 +32,10 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
     @Override
     public int size() {
         return size;
+    }
+
+    synchronized int sizeWithoutNotes() {
+        return size - notes;
     }
 
     Subscription get(String text) {
@@ -55,6 +60,7 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         slots[end++] = subscription;
         size++;
         textLength += subscription.text().length();
+        notes += subscription.text().startsWith(Subscription.NOTE) ? 1 : 0;
         if (index.length > 0) {
             enter(subscription, end);
         }
@@ -73,6 +79,7 @@ final class SubscriptionSet extends AbstractCollection<Subscription> {
         slots[place] = null;
         size--;
         textLength -= text.length();
+        notes -= text.startsWith(Subscription.NOTE) ? 1 : 0;
         if (size * 2 < end && end > FEW) {
             pack(size + (size >> 1) + 1);
         }

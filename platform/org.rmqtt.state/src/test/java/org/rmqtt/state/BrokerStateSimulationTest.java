@@ -280,7 +280,8 @@ class BrokerStateSimulationTest {
                 random.nextBoolean(),
                 random.nextInt(100),
                 time,
-                Ownership.NONE);
+                Ownership.NONE,
+                LastConnect.NONE);
     }
 
     private static List<Command.Filter> filters(Random random) {

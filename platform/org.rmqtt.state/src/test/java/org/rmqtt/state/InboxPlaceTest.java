@@ -51,7 +51,18 @@ class InboxPlaceTest {
 
     private InboxPlace claim(long node, boolean cleanStart, Long... silent) {
         apply(new Command.Claim(
-                node(node), "c", index, cleanStart, 100, null, 10, 0, List.of(silent), Claimant.NONE, 0));
+                node(node),
+                "c",
+                index,
+                cleanStart,
+                100,
+                null,
+                10,
+                0,
+                List.of(silent),
+                Claimant.NONE,
+                0,
+                LastConnect.NONE));
         return place();
     }
 

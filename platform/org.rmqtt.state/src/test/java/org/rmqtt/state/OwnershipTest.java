@@ -30,7 +30,18 @@ class OwnershipTest {
 
     private CommandReply claim(long identity, Takeover takeover) {
         return apply(new Command.Claim(
-                node, "c", index, false, 600, null, 10, 1000 + index, List.of(), new Claimant(identity, takeover), 0));
+                node,
+                "c",
+                index,
+                false,
+                600,
+                null,
+                10,
+                1000 + index,
+                List.of(),
+                new Claimant(identity, takeover),
+                0,
+                LastConnect.NONE));
     }
 
     private boolean resumes(long identity, Takeover takeover) {
@@ -72,7 +83,8 @@ class OwnershipTest {
                     1000 + index,
                     List.of(),
                     new Claimant(BOB, Takeover.INHERIT),
-                    0));
+                    0,
+                    LastConnect.NONE));
         }
         assertThat(resumes(ALICE, Takeover.INHERIT)).isFalse();
         assertThat(resumes(ALICE, Takeover.INHERIT)).isTrue();

@@ -16,7 +16,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.awaitility.core.ThrowingRunnable;
 import org.rmqtt.itest.fixture.Api;
 import org.rmqtt.itest.fixture.Peer;
@@ -72,10 +71,11 @@ final class Model {
             checkAccess(node);
         }
         awaitBridges(asked);
+        // before the offline sessions resume, which would refresh what the API knows of them
+        eventually("the lists of the API", () -> new ApiLists(site, fleet, asked).check(retained));
         fleet.checkDelivery();
         eventually("the work queues", () -> checkQueues(asked));
         checkRetained(asked);
-        eventually("the lists of the API", () -> checkLists(asked));
         eventually("the alarms", () -> assertThat(
                         asked.call("GET", "/alarms", null).object().getAsJsonArray("now"))
                 .isEmpty());
@@ -212,31 +212,6 @@ final class Model {
             }
         }
         retained++;
-    }
-
-    private void checkLists(Node asked) throws Exception {
-        Map<Long, String> addresses = new HashMap<>();
-        for (Node node : site.nodes) {
-            addresses.put(node.id(), node.address());
-        }
-        assertThat(rows(asked, "/clients")
-                        .map(row -> row.get("clientid").getAsString() + " "
-                                + (row.get("connected").getAsBoolean()
-                                        ? addresses.get(row.get("node_id").getAsLong())
-                                        : "")))
-                .containsExactlyInAnyOrderElementsOf(fleet.devices().stream()
-                        .map(device -> device + " " + device.address())
-                        .toList());
-        assertThat(rows(asked, "/subscriptions").map(row -> row.get("clientid").getAsString()))
-                .containsExactlyInAnyOrderElementsOf(
-                        fleet.subscribers.stream().map(Device::toString).toList());
-        assertThat(fleet.devices()).filteredOn(Device::isEnabled).noneMatch(device -> device.address()
-                .isEmpty());
-    }
-
-    private static Stream<JsonObject> rows(Node asked, String path) throws Exception {
-        return asked.rows(path + "?_limit=10000").stream()
-                .filter(row -> !row.get("clientid").getAsString().matches("\\$rmqtt/.*|.*/" + Ballast.PREFIX + ".*"));
     }
 
     private void checkProxy() {

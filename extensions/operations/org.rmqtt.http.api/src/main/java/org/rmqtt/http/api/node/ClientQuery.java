@@ -69,10 +69,7 @@ public final class ClientQuery {
         query.equal(with, "connected", view -> String.valueOf(view.connected()));
         query.equal(with, "clean_start", view -> String.valueOf(view.cleanStart()));
         query.equal(with, "session_present", view -> String.valueOf(view.sessionPresent()));
-        query.equal(
-                with,
-                "proto_ver",
-                view -> String.valueOf(view.client().version().level()));
+        query.equal(with, "proto_ver", view -> String.valueOf(protocolLevel(view)));
         query.like(with, "_like_clientid", view -> view.client().clientId());
         query.like(with, "_like_username", view -> view.client().username());
         query.range(with, "created_at", ClientView::createdMillis);
@@ -115,6 +112,11 @@ public final class ClientQuery {
         }
     }
 
+    /** 0 if the last connection is unknown. */
+    private static int protocolLevel(ClientView view) {
+        return view.connectedMillis() == 0 ? 0 : view.client().version().level();
+    }
+
     private static String address(ClientView view) {
         InetSocketAddress remote = view.client().connection().remote();
         return remote.getAddress() == null
@@ -143,7 +145,7 @@ public final class ClientQuery {
         json.addProperty("clientid", view.client().clientId());
         json.addProperty("username", view.client().username());
         json.addProperty("superuser", view.client().superuser());
-        json.addProperty("proto_ver", view.client().version().level());
+        json.addProperty("proto_ver", protocolLevel(view));
         json.addProperty("ip_address", address(view));
         json.addProperty("port", view.client().connection().remote().getPort());
         json.addProperty("connected_at", Json.time(view.connectedMillis()));
