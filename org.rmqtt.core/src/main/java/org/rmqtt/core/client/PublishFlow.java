@@ -27,6 +27,7 @@ import org.rmqtt.core.plugin.Ranked;
 import org.rmqtt.core.retain.RetainRefusal;
 import org.rmqtt.core.retain.RetainedMessages;
 import org.rmqtt.core.session.LoopContext;
+import org.rmqtt.core.session.ReservedAddresses;
 import org.rmqtt.core.session.Session;
 import org.rmqtt.core.topic.DelayedTopic;
 import org.rmqtt.core.topic.DirectTopics;
@@ -383,7 +384,14 @@ final class PublishFlow {
             routing.refuse(allowed, qos, packetId, ReasonCode.TOPIC_NAME_INVALID, TenantBoundary.TOO_LONG);
             return null;
         }
-        return hooks.addressed(mounted);
+        Message routed = hooks.addressed(mounted);
+        Interception.Refuse refusal =
+                routed == mounted ? null : ReservedAddresses.refusal(hooks, authorization.client(), routed);
+        if (refusal != null) {
+            refuse(new Incoming(allowed, qos, packetId, NOW), refusal);
+            return null;
+        }
+        return routed;
     }
 
     // ---- refusal and release
