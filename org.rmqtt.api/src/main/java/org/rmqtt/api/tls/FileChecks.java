@@ -42,6 +42,13 @@ public final class FileChecks {
         return read(key, KeyMaterial::authorities);
     }
 
+    /** Checks the file of a {@link CaBundle}, and warns of its expired certificates. */
+    public FileChecks caBundle(String key) {
+        return read(key, file -> new CaBundle(KeyMaterial.authorities(file))
+                .warnings(Instant.now())
+                .forEach(warning -> add(key, Finding.Kind.WARNING, warning)));
+    }
+
     /** Checks a certificate and its private key, which is in the certificate's file unless its key is set. */
     public FileChecks identity(String certificateKey, String privateKeyKey, String passwordKey) {
         if (text(certificateKey).isBlank()) {

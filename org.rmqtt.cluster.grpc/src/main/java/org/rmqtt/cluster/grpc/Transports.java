@@ -29,10 +29,13 @@ import java.nio.file.Path;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import javax.net.ssl.TrustManager;
 import org.rmqtt.api.cluster.PeerNetwork;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
 import org.rmqtt.api.connection.SessionLoops;
 import org.rmqtt.api.http.HostAlias;
+import org.rmqtt.api.tls.CaBundle;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.SecretTls;
 
 /** Builds servers and channels on the session loops, and control channels on a thread that no client can keep busy. */
@@ -116,7 +119,7 @@ final class Transports {
         check(security);
         return GrpcSslContexts.forServer(
                         security.certificate().toFile(), security.key().toFile())
-                .trustManager(security.trusted().toFile())
+                .trustManager(trust(security))
                 .clientAuth(ClientAuth.REQUIRE)
                 .build();
     }
@@ -124,8 +127,12 @@ final class Transports {
     private static SslContext client(Security security) throws IOException {
         return GrpcSslContexts.forClient()
                 .keyManager(security.certificate().toFile(), security.key().toFile())
-                .trustManager(security.trusted().toFile())
+                .trustManager(trust(security))
                 .build();
+    }
+
+    private static TrustManager trust(Security security) {
+        return new CaBundle(KeyMaterial.authorities(security.trusted())).trustManager();
     }
 
     private static void check(Security security) throws IOException {

@@ -14,6 +14,7 @@ import io.netty.pkitesting.X509Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -185,6 +186,25 @@ class PeerSecurityTest {
         try (Node one = new Node(settings(1, addresses, TAG, "", tls("one", authority, authority)));
                 Node two = new Node(settings(2, addresses, TAG, "", tls("two", stranger, authority)))) {
             until("it is said", () -> log.stream().anyMatch(line -> line.startsWith("WARN") && line.contains("TLS")));
+            assertThat(one.events).isEmpty();
+            assertThat(two.events).isEmpty();
+        }
+    }
+
+    @Test
+    void doesNotSpeakToTheCertificateOfAnExpiredCaInTheTrustedFile() throws Exception {
+        X509Bundle authority = authority("authority");
+        X509Bundle expired = new CertificateBuilder()
+                .subject("CN=expired")
+                .setIsCertificateAuthority(true)
+                .notBefore(Instant.EPOCH)
+                .notAfter(Instant.EPOCH.plusSeconds(1))
+                .buildIssuedBy(authority);
+        Security first = tls("one", authority, authority);
+        Files.writeString(first.trusted(), expired.getCertificatePathPEM());
+        try (Node one = new Node(settings(1, addresses, TAG, "", first));
+                Node two = new Node(settings(2, addresses, TAG, "", tls("two", expired, authority)))) {
+            until("it is said", () -> log.stream().anyMatch(line -> saysAll(line, "node 2", "TLS")));
             assertThat(one.events).isEmpty();
             assertThat(two.events).isEmpty();
         }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import org.rmqtt.api.operation.AlarmSource;
+import org.rmqtt.api.tls.CaBundle;
 import org.rmqtt.api.tls.KeyMaterial;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -171,6 +172,12 @@ public final class CertificateStore implements AutoCloseable {
         authorities = trusted;
         own.warnings(Instant.now())
                 .forEach(warning -> LOG.warn("Listener {}: {}: {}", listener, settings.certificate(), warning));
+        if (settings.clientAuthorities() != null) {
+            new CaBundle(trusted)
+                    .warnings(Instant.now())
+                    .forEach(warning ->
+                            LOG.warn("Listener {}: {}: {}", listener, settings.clientAuthorities(), warning));
+        }
         end = own.chain().stream()
                 .map(each -> each.getNotAfter().toInstant())
                 .min(Comparator.naturalOrder())

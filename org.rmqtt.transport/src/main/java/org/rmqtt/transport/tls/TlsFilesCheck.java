@@ -14,7 +14,7 @@ public final class TlsFilesCheck {
     public static List<Finding> findings(Table settings, TlsSettings tls) {
         FileChecks checks = new FileChecks(settings, Path::of).identity("cert", "key", "key_password");
         if (tls.requireClient()) {
-            checks.authorities("client_ca_certs");
+            checks.caBundle("client_ca_certs");
         }
         if (tls.revocations() != null && tls.revocations().file() != null) {
             checks.read("client_crl", file -> tls.revocations().read());

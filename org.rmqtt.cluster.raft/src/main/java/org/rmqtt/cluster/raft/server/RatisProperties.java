@@ -10,10 +10,13 @@ import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.security.TlsConf;
 import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 import org.rmqtt.api.cluster.PeerNetworkFactory.Security;
+import org.rmqtt.api.tls.CaBundle;
+import org.rmqtt.api.tls.KeyMaterial;
 import org.rmqtt.api.tls.SecretTls;
 import org.rmqtt.cluster.raft.disk.LogCheck;
 import org.rmqtt.cluster.raft.settings.RaftSettings;
@@ -126,8 +129,12 @@ final class RatisProperties {
         } else if (security.certificate() != null) {
             GrpcConfigKeys.TLS.setConf(
                     parameters,
-                    new GrpcTlsConfig(
-                            file(security.key()), file(security.certificate()), file(security.trusted()), true));
+                    GrpcTlsConfig.newBuilder()
+                            .setPrivateKey(new TlsConf.PrivateKeyConf(file(security.key())))
+                            .setKeyCertificates(new TlsConf.CertificatesConf(file(security.certificate())))
+                            .setTrustManager(new CaBundle(KeyMaterial.authorities(security.trusted())).trustManager())
+                            .setMutualTls(true)
+                            .build());
         }
         return parameters;
     }

@@ -1,0 +1,80 @@
+package org.rmqtt.api.tls;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/** Trusts a peer only if both the JDK's trust manager and a {@link CaBundle} accept it. Thread-safe. */
+final class CaBundleTrust extends X509ExtendedTrustManager {
+    private final CaBundle bundle;
+    private final X509ExtendedTrustManager standard;
+
+    CaBundleTrust(CaBundle bundle, List<X509Certificate> certificates) {
+        this.bundle = bundle;
+        try {
+            KeyStore store = KeyStore.getInstance("PKCS12");
+            store.load(null, null);
+            for (X509Certificate each : certificates) {
+                store.setCertificateEntry("authority " + store.size(), each);
+            }
+            TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+            factory.init(store);
+            standard = (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException e) {
+            throw new IllegalArgumentException("the CA certificates cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        standard.checkClientTrusted(chain, authType);
+        bundle.validate(List.of(chain), Instant.now(), "client");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        standard.checkClientTrusted(chain, authType, socket);
+        bundle.validate(List.of(chain), Instant.now(), "client");
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        standard.checkClientTrusted(chain, authType, engine);
+        bundle.validate(List.of(chain), Instant.now(), "client");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType) throws CertificateException {
+        standard.checkServerTrusted(chain, authType);
+        bundle.validate(List.of(chain), Instant.now(), "server");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, Socket socket)
+            throws CertificateException {
+        standard.checkServerTrusted(chain, authType, socket);
+        bundle.validate(List.of(chain), Instant.now(), "server");
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String authType, SSLEngine engine)
+            throws CertificateException {
+        standard.checkServerTrusted(chain, authType, engine);
+        bundle.validate(List.of(chain), Instant.now(), "server");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return standard.getAcceptedIssuers();
+    }
+}
