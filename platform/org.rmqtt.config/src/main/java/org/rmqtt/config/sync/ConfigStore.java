@@ -251,7 +251,9 @@ public final class ConfigStore {
                 } else if (!KeyCatalog.isSecret(place.path(), value)
                         && !isShadowed(pid, change.getKey())
                         && !isInAddedTable(pid, change.getKey(), overridden)) {
-                    file = file.with(place.path(), forFile(place, value));
+                    file = place.plugin() == null
+                            ? file.withKey(place.path(), value)
+                            : file.with(place.path(), forFile(place, value));
                 }
             }
             edited.put(target, before.with(file.text()));

@@ -63,6 +63,13 @@ class ConfigStoreTest {
     }
 
     @Test
+    void aNumberInTheNameOfAListenerIsNoIndex() throws IOException {
+        start().changeListener("org.rmqtt.transport.listener~ws.1", Map.of("addr", "127.0.0.1:2"));
+
+        assertThat(directory.resolve("rmqtt.toml")).content().endsWith("\nlistener.ws.1.addr = \"127.0.0.1:2\"\n");
+    }
+
+    @Test
     void aRefusedListenerLeavesTheFileAsItWas() throws IOException {
         write("rmqtt.toml", "mqtt.max_sessions = 1\n");
 

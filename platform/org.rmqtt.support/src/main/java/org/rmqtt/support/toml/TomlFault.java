@@ -2,9 +2,11 @@ package org.rmqtt.support.toml;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.rmqtt.support.toml.TomlText.Entry;
+import org.rmqtt.support.toml.TomlText.Header;
 
 /** Says what is wrong with a text that is no TOML, and where. Values are left out, since they may be secrets. */
 final class TomlFault {
@@ -39,6 +41,10 @@ final class TomlFault {
      * @param message what the library says
      */
     static String describe(String text, TomlText places, int last, String message) {
+        Optional<String> mixed = mixedList(places, line(text, last));
+        if (mixed.isPresent()) {
+            return mixed.get();
+        }
         if (message.contains("twice") || message.contains("duplicate")) {
             return twice(text, places, last);
         }
@@ -67,6 +73,25 @@ final class TomlFault {
                 ? ""
                 : written.substring(0, equals).strip();
         return line(text, last) + ": " + (key.isEmpty() ? "" : key + ": ") + meaning;
+    }
+
+    /** A header {@code [[name]]}, up to a line, whose list is already written in another form. */
+    private static Optional<String> mixedList(TomlText places, int lastLine) {
+        for (Header header : places.headers()) {
+            String list = header.family().replaceFirst("\\.$", "");
+            Optional<Entry> earlier = new TableLists(places)
+                    .numberedKeys(list).stream()
+                            .findFirst()
+                            .or(() -> places.find(list))
+                            .filter(entry -> entry.line() < header.line());
+            if (header.isInList() && header.line() <= lastLine && earlier.isPresent()) {
+                String written = "[[" + list.replaceAll("\\.\\d+(?=\\.)", "") + "]]";
+                return Optional.of(header.line() + ": " + written + " cannot be mixed with "
+                        + earlier.get().path() + " in line " + earlier.get().line()
+                        + "; write every table of this list as " + written);
+            }
+        }
+        return Optional.empty();
     }
 
     private static int line(String text, int offset) {

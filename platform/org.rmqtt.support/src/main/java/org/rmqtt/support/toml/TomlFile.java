@@ -106,9 +106,18 @@ public record TomlFile(String name, String text, Map<String, Object> values, Tom
         return line == 0 ? name : name + ":" + line;
     }
 
-    /** The same file with another value, all else as it is. */
+    /** The same file with another value, all else as it is. A number in the path is the index in a list of tables. */
     public TomlFile with(String path, Object value) {
-        TomlFile changed = parse(name, places.with(path, TomlLiteral.of(value)));
+        return verified(path, new TableLists(places).with(path, TomlLiteral.of(value)));
+    }
+
+    /** As {@link #with}, for a file without lists of tables, in which a number is a name. */
+    public TomlFile withKey(String path, Object value) {
+        return verified(path, places.with(path, TomlLiteral.of(value)));
+    }
+
+    private TomlFile verified(String path, String edited) {
+        TomlFile changed = parse(name, edited);
         Map<String, Object> expected = new LinkedHashMap<>(values);
         // a list with a table is no value of its own
         expected.entrySet()
@@ -123,7 +132,7 @@ public record TomlFile(String name, String text, Map<String, Object> values, Tom
 
     /** The same file without a key, all else as it is. */
     public TomlFile without(String path) {
-        TomlFile changed = parse(name, places.without(path));
+        TomlFile changed = parse(name, new TableLists(places).without(path));
         Map<String, Object> expected = new LinkedHashMap<>(values);
         expected.remove(path);
         if (!expected.equals(changed.values())) {

@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.rmqtt.support.toml.TomlText.Entry;
+import org.rmqtt.support.toml.TomlText.Header;
 
 /**
  * Goes through a text once. It finds where its values are, and makes the text one that a reader of TOML 1.0 understands: tables in
@@ -19,6 +20,7 @@ final class TomlScan {
     private final String text;
     private final char[] plain;
     private final List<Entry> entries = new ArrayList<>();
+    private final List<Header> headers = new ArrayList<>();
     /** The number of the last table of each list of tables, by its path. */
     private final Map<String, Integer> arrayTables = new HashMap<>();
 
@@ -53,6 +55,11 @@ final class TomlScan {
     /** All values in the order of the text. */
     List<Entry> entries() {
         return List.copyOf(entries);
+    }
+
+    /** All table headers in the order of the text. */
+    List<Header> headers() {
+        return List.copyOf(headers);
     }
 
     /** The same in TOML 1.0. */
@@ -106,6 +113,7 @@ final class TomlScan {
                     : arrayTables.get(list);
             path.append(number == null ? "." : "." + number + ".");
         }
+        headers.add(new Header(path.toString(), array, line, lineStart, pos));
         return path.toString();
     }
 

@@ -1,9 +1,9 @@
 package org.rmqtt.support.toml;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Where the values stand in the text of a TOML file. The library that reads the values does not tell; this finds their
@@ -24,11 +24,23 @@ public final class TomlText {
     public record Entry(
             String path, String table, boolean inline, int line, int lineStart, int valueStart, int valueEnd) {}
 
-    private static final Pattern INDEX = Pattern.compile("\\.\\d+\\.");
+    /**
+     * A line such as {@code [table]} or {@code [[list]]}.
+     *
+     * @param table the path of the table, with a dot at its end
+     * @param end the offset behind the closing bracket
+     */
+    record Header(String table, boolean isInList, int line, int lineStart, int end) {
+        /** What the paths of this table begin with, and those of the other tables in its list. */
+        String family() {
+            return isInList ? table.replaceFirst("\\d+\\.$", "") : table;
+        }
+    }
 
     private final String text;
     private final String plain;
     private final List<Entry> entries;
+    private final List<Header> headers;
     private final int unclosed;
     private final Map<String, Integer> innerLists;
 
@@ -36,6 +48,7 @@ public final class TomlText {
         this.text = text;
         plain = scan.plain();
         entries = scan.entries();
+        headers = scan.headers();
         unclosed = scan.unclosed();
         innerLists = scan.innerLists();
     }
@@ -48,6 +61,14 @@ public final class TomlText {
     /** The same text, each character where it was, for a reader that knows TOML 1.0 only. */
     String plain() {
         return plain;
+    }
+
+    String text() {
+        return text;
+    }
+
+    List<Header> headers() {
+        return headers;
     }
 
     /** The line of a list or a table in braces that has no end, or 0. */
@@ -90,13 +111,15 @@ public final class TomlText {
                     + literal.replace("\n", lineEnd())
                     + text.substring(known.get().valueEnd());
         }
-        return INDEX.matcher(path)
-                .results()
-                .filter(index -> lineOf(path.substring(0, index.end() - 1)) == 0)
-                .findFirst()
-                .flatMap(index ->
-                        withTable(path.substring(0, index.start()), path.substring(index.end()) + " = " + literal))
-                .or(() -> relative(path).map(near -> insertBehind(near, path, literal)))
+        Optional<Header> header = headers.stream()
+                .filter(each -> path.startsWith(each.table()))
+                .max(Comparator.comparingInt(each -> each.table().length()));
+        return relative(path)
+                .filter(near ->
+                        near.table().startsWith(header.map(Header::table).orElse("")))
+                .map(near -> insertBehind(near, path, literal))
+                .or(() -> header.map(own ->
+                        insertLineBehind(own.end(), path.substring(own.table().length()) + " = " + literal)))
                 .orElseGet(() -> insertInTopLevel(path + " = " + literal));
     }
 
@@ -104,32 +127,14 @@ public final class TomlText {
     public String without(String path) {
         return find(path)
                 .filter(entry -> !entry.inline())
-                .map(entry -> {
-                    int end = text.indexOf('\n', entry.valueEnd());
-                    return text.substring(0, entry.lineStart()) + (end < 0 ? "" : text.substring(end + 1));
-                })
+                .map(entry -> text.substring(0, entry.lineStart()) + text.substring(nextLine(entry.valueEnd())))
                 .orElse(text);
     }
 
-    /** The text with one more table in a list, written as that list is; empty if the text has no such list. */
-    private Optional<String> withTable(String list, String first) {
-        Optional<Entry> inBrackets = find(list).filter(entry -> text.charAt(entry.valueStart()) == '[');
-        if (inBrackets.isPresent()) {
-            int close = inBrackets.get().valueEnd() - 1;
-            int end = close;
-            while (" \n#".indexOf(plain.charAt(end - 1)) >= 0) {
-                end--;
-            }
-            String comma = "[,".indexOf(plain.charAt(end - 1)) >= 0 ? "" : ",";
-            String added = text.charAt(close - 1) == '\n' ? "    { " + first + " }," + lineEnd() : " { " + first + " }";
-            return Optional.of(
-                    text.substring(0, end) + comma + text.substring(end, close) + added + text.substring(close));
-        }
-        String header = "[[" + INDEX.matcher(list).replaceAll(".") + "]]";
-        return entries.stream()
-                .filter(entry -> !entry.inline() && entry.table().startsWith(list + "."))
-                .reduce((one, next) -> next)
-                .map(last -> insertLineBehind(last.valueEnd(), lineEnd() + header + lineEnd() + first));
+    /** The offset of the line after that of an offset, or the end of the text. */
+    int nextLine(int offset) {
+        int end = text.indexOf('\n', offset);
+        return end < 0 ? text.length() : end + 1;
     }
 
     /** The last entry that shares the most with a path, in a table where the path can be written too. */
@@ -174,7 +179,7 @@ public final class TomlText {
     }
 
     /** Adds a line below that of an offset. A file whose last line has no end keeps that habit. */
-    private String insertLineBehind(int offset, String added) {
+    String insertLineBehind(int offset, String added) {
         int end = text.indexOf('\n', offset);
         if (end >= 0) {
             return text.substring(0, end + 1) + added + lineEnd() + text.substring(end + 1);
@@ -182,7 +187,7 @@ public final class TomlText {
         return text.isEmpty() || text.endsWith("\n") ? text + added + lineEnd() : text + lineEnd() + added;
     }
 
-    private String lineEnd() {
+    String lineEnd() {
         return text.contains("\r\n") ? "\r\n" : "\n";
     }
 }
